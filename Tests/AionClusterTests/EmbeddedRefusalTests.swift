@@ -17,6 +17,22 @@ struct EmbeddedRefusalTests {
     #expect(plane.snapshot().featureLevel == .first)
   }
 
+  @Test(
+    "A large drop raises the level to hide its keys, unless that is pinned",
+    arguments: [nil, 6] as [FeatureLevel?])
+  func largeDrop(pinned: FeatureLevel?) async throws {
+    var configuration = DurableConfiguration()
+    configuration.maximumFeatureLevel = pinned
+    let plane = try await DurableControlPlane.open(on: InMemoryDisk(), configuration: configuration)
+    let shop = try await plane.createDatabase(.init(name: "shop", owner: "anna")).id
+    let value = [UInt8](repeating: 1, count: 600_000)
+    for key in [1, 2] as [UInt8] { try await plane.putMetadata([key], value: value, in: shop) }
+    try await plane.dropKeeping(.database(shop))
+    #expect(plane.snapshot().hiddenKeys.count == (pinned == nil ? 2 : 0))
+    try await plane.undrop(.database(shop))
+    #expect(try await plane.metadata([2], in: shop)?.value == value)
+  }
+
   @Test("No write passes the pinned feature level")
   func pinned() async throws {
     var configuration = DurableConfiguration()

@@ -141,12 +141,23 @@ extension DurableControlPlane {
   @inline(__always)
   private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     do throws(ClusterError) {
+      if losses.isFor(batch) { return try await writeThroughGate(hidingKeys(of: batch)) }
       if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
-      if losses.isFor(batch) { return try await losses.propose(batch, unsettled: unsettled) }
       return try await queue.propose(batch, unsettled: unsettled)
     } catch {
       throw error.forEmbedder
     }
+  }
+
+  @inline(never)
+  private func writeThroughGate(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
+    return try await losses.propose(batch, unsettled: unsettled)
+  }
+
+  private func hidingKeys(of batch: CommandBatch) -> CommandBatch {
+    let mayRaiseLevel = maximumFeatureLevel ?? .newest >= .hidesKeys
+    return batch.hidingKeys(in: catalog.snapshot, mayRaiseLevel: mayRaiseLevel)
   }
 
   // Never inlined: every waiting task would hold the memory that it needs.
@@ -186,12 +197,14 @@ extension DurableControlPlane {
 
   private func writeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     guard let runner else { preconditionFailure("a lone member has a runner to share") }
+    let meetsGate = losses.isFor(batch)
+    let batch = meetsGate ? hidingKeys(of: batch) : batch
     do throws(ClusterError) {
       if let level = try missingLevel(for: batch) {
         _ = try runner.propose(
           Submission(CommandBatch(.raiseFeatureLevel(to: level))), through: queue)
       }
-      if losses.isFor(batch) { return try losses.admit(batch).block() }
+      if meetsGate { return try losses.admit(batch).block() }
       return try runner.propose(Submission(batch), through: queue)
     } catch {
       throw error.forEmbedder

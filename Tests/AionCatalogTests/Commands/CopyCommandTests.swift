@@ -102,7 +102,7 @@ struct CopyCommandTests {
 }
 
 extension CommandGenerator {
-  fileprivate mutating func dropTarget() -> DropTarget {
+  mutating func dropTarget() -> DropTarget {
     oneIn(3) ? .database(existingDatabase()) : .table(table())
   }
 

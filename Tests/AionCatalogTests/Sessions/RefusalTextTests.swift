@@ -119,6 +119,13 @@ struct RefusalTextTests {
       "notKept", "ZA022", .undrop(.database(2)),
       "database 2 is not among the kept ones; aionctl tables dropped lists those",
       after: .raiseFeatureLevel(to: 3)),
+    sample(
+      "tooManyKeptKeys", "ZA142", .dropHidingKeys(3),
+      #"the keys of database 3 take 129 bytes, and dropped databases keep 129 of at most 200. "#
+        + #"First purge database 2 ("shop", 129 bytes), or drop this one without keeping it "#
+        + "(aionctl databases purge, or drop --purge)",
+      after: .raiseFeatureLevel(to: 7), .setMetadataRoom(ByteCount(200)), .createDatabase("blog"),
+      .putMetadata([1], value: [], in: 2), .dropHidingKeys(2), .putMetadata([1], value: [], in: 3)),
     hosted(
       "cannotRebuild", "ZA023", .rebuildCopy(.orders(0), on: "b"),
       "the copy of shard 2/16384/shard-0 cannot be rebuilt: b keeps no inventory; upgrade it, or "

@@ -15,7 +15,7 @@ struct CommandGenerator {
     var generator = CommandGenerator(seed: seed)
     let kinds = ClusterSnapshot.recordKinds
     while generator.batches < 5_000,
-      kinds.dropLast(8).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
+      kinds.dropLast(9).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
         || generator.batches < 600
     {
       _ = generator.batch()
@@ -40,6 +40,10 @@ struct CommandGenerator {
     state.apply(CommandBatch(commands), at: state.snapshot.applied.next)
     let claim = Command.claimKey([2], fingerprint: 1, owner: 3, expiredThrough: 0)
     state.apply(CommandBatch([claim, .beginTxn(.local)]), at: state.snapshot.applied.next)
+    state.rehearse(CommandBatch(.createDatabase("hidden")))
+    let hidden = state.snapshot.lastDatabaseID
+    state.rehearse(
+      CommandBatch([.putMetadata([1], value: [2], in: hidden), .dropHidingKeys(hidden)]))
     return state.snapshot
   }
 

@@ -16,7 +16,7 @@ struct CommandRow: Sendable {
 
   static let all = [
     databases, roles, nodes, shards, transactions, group, tables, checked, policies, metadata,
-    hosted, [once], copies, conditions, [room, claim],
+    hosted, [once], copies, conditions, [room, claim, hidingDrop],
   ].flatMap(\.self)
   static let commands = all.flatMap(\.samples).map(\.command)
 

@@ -61,7 +61,8 @@ extension CatalogBackup {
 extension ClusterSnapshot {
   /// Whether it has no more than a new cluster: no shards, no metadata, and no own database.
   package var isEmpty: Bool {
-    shardCount == 0 && metadataLength == .zero && databases().allSatisfy { $0.id == .default }
+    shardCount == 0 && metadataLength + keptKeysLength == .zero
+      && databases().allSatisfy { $0.id == .default }
   }
 }
 

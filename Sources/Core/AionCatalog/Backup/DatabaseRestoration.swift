@@ -85,7 +85,7 @@ public struct DatabaseRestoration: Sendable {
     undoesDrop = kept != nil
     // A database of several batches would otherwise be refused halfway.
     if kept == nil {
-      try current.requireMetadataRoom(for: backup.snapshot.metadataLength(of: oldID))
+      try current.requireMetadataRoom(for: backup.snapshot.lengthOfKeys(in: oldID).bytes)
     }
     version = current.catalogVersion
     hasNextID = database.id == (try? current.nextDatabaseID())
@@ -133,15 +133,6 @@ public struct DatabaseRestoration: Sendable {
   ) -> Bool {
     guard id > .default else { return false }
     return isOwn ? current.database(id) == nil : id > current.lastDatabaseID
-  }
-}
-
-extension ClusterSnapshot {
-  fileprivate func metadataLength(of database: DatabaseID) -> Int {
-    var length = 0
-    metadataRecords.elements(under: MetadataKey(database: database, bytes: []))
-      .forEachValue { length += $0.record.length }
-    return length
   }
 }
 

@@ -63,7 +63,7 @@ package struct NodeShards: Sendable {
   }
 
   private mutating func followKeeping(by command: Command) {
-    if case .dropKeeping = command {
+    if command.keptDrop != nil {
       kept.merge(shards.filter { command.concerns($0.key) }) { $1 }
     } else if case .undrop = command {
       // They stay among the kept ones: a table that was dropped before its database is not back.

@@ -106,6 +106,7 @@ extension SessionRecord: UnwatchedRecord {}
 extension SessionReply: UnwatchedRecord {}
 extension KeyedWrite: UnwatchedRecord {}
 extension KeyClaim: UnwatchedRecord {}
+extension HiddenKey: UnwatchedRecord {}
 extension PurgeRecord: UnwatchedRecord {}
 extension Timeline: UnwatchedRecord {}
 extension DiskEvidence: UnwatchedRecord {}

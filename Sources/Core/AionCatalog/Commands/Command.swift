@@ -177,6 +177,9 @@ public enum Command: Hashable, Sendable {
   /// What the leader of a group logs for `applyOnce`. Only keys from the entries up to
   /// `expiredThrough` may go for it. The owner stands for the credential of the batch's author.
   indirect case claimKey([UInt8], fingerprint: UInt64, owner: UInt32, expiredThrough: LogIndex)
+  /// What a control plane logs for `dropKeeping` of a database. Its time does not depend on the
+  /// number of keys, and it is refused if dropped databases would keep more than the room.
+  indirect case dropHidingKeys(DatabaseID, until: WallTime? = nil)
 }
 
 extension Command {
@@ -291,6 +294,8 @@ extension Command {
     case .claimKey(let key, let fingerprint, let owner, let index):
       try Visitor.visit(
         ClaimKey(key: key, fingerprint: fingerprint, owner: owner, expiredThrough: index), &target)
+    case .dropHidingKeys(let id, let until):
+      try Visitor.visit(DropHidingKeys(id: id, until: until), &target)
     }
   }
 
@@ -312,6 +317,6 @@ extension Command {
     ConfirmRestore.decoder, ApplyOnce.decoder, DropKeeping.decoder, Undrop.decoder, Purge.decoder,
     RebuildCopy.decoder, BarNode.decoder, Reconcile.decoder, CheckCondition.decoder,
     DeleteMetadataPrefix.decoder, OpenRandomSession.decoder, SetMetadataRoom.decoder,
-    ClaimKey.decoder,
+    ClaimKey.decoder, DropHidingKeys.decoder,
   ]
 }

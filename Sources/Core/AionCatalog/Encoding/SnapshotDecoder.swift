@@ -16,11 +16,14 @@ public struct SnapshotDecoder: Sendable {
     case all, allButKeys, nothing
 
     fileprivate func includes(_ kind: RecordKind) -> Bool {
-      self == .all || self == .allButKeys && kind.field != MetadataRecord.kind.field
+      let isKey = kind.field == MetadataRecord.kind.field || kind.field == HiddenKey.kind.field
+      return self == .all || self == .allButKeys && !isKey
     }
   }
 
   package var kept = Kept.all
+  /// A state that the result will replace. The keys that both have then take their memory once.
+  package var former: ClusterSnapshot?
   private var snapshot = ClusterSnapshot()
   private var hasCounters = false
   /// The builders of the trees, by field number.
@@ -128,10 +131,16 @@ public struct SnapshotDecoder: Sendable {
     var builder = takeBuilder(of: Record.self)
     var next = Optional(first)
     let isKept = kept.includes(Record.kind)
+    let known = former?[keyPath: Record.tree]
     while let field = next {
       var nested = try reader.message(field)
-      let record = try Record(from: &nested, names: &shardChunks.names)
+      var record = try Record(from: &nested, names: &shardChunks.names)
       let hash = record.hash(using: &scratch)
+      if Record.Stored.self == Digested<MetadataRecord>.self, let same = known?[record.key],
+        same.hash == hash
+      {
+        record = Record(record.key, same)
+      }
       if isKept {
         guard builder.append(record.key, record.stored(with: hash)),
           record.addToIndexes(of: &snapshot)

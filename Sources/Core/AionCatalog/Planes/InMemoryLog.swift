@@ -35,7 +35,9 @@ public final class InMemoryLog: CommandProposer {
 
   private func write(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     try state.withLock { state throws(ClusterError) in
+      var batch = batch
       if batch.concernsLosses(isInDoubt: { state.snapshot.mayHaveLostDecision(of: $0) }) {
+        batch = batch.hidingKeys(in: state.snapshot, mayRaiseLevel: true)
         try batch.checkForLosses(in: state.snapshot)
       }
       let needed = batch.levels.needed

@@ -12,7 +12,7 @@ extension ClusterSnapshot {
     state.apply(CommandBatch(.raiseFeatureLevel(to: level)), at: applied.next)
     state.advance(to: applied.next.next)
     var hasSample = false
-    for command in commands {
+    for command in CommandBatch(commands).hidingKeys(in: self).commands {
       let sample = try command.sampleTable(in: state.snapshot)
       hasSample = hasSample || sample != nil
       do throws(ClusterError) {

@@ -14,6 +14,8 @@ package struct MetadataUsageQuery: StateQuery {
     package let keysOfDatabases: Int
     /// Of all metadata.
     package let length: ByteCount
+    /// Of the keys of dropped databases, which take none of the room.
+    package let keptLength: ByteCount
     package let room: ByteCount
     package let index: LogIndex
 
@@ -36,7 +38,8 @@ package struct MetadataUsageQuery: StateQuery {
     let others = prefix.database.isCluster ? state.databases().map(\.id) : []
     return Answer(
       keys: count(in: prefix.database), keysOfDatabases: others.map(count).reduce(0, +),
-      length: state.metadataLength, room: state.metadataRoom, index: state.applied)
+      length: state.metadataLength, keptLength: state.keptKeysLength, room: state.metadataRoom,
+      index: state.applied)
   }
 
   package init(_ question: MessageFields) throws(WireError) { prefix = try MetadataKey(question) }
@@ -49,12 +52,14 @@ package struct MetadataUsageQuery: StateQuery {
     writer.varint(3, UInt64(usage.length.bytes))
     writer.varint(4, usage.index.rawValue)
     writer.varint(5, UInt64(usage.room.bytes))
+    writer.varint(6, UInt64(usage.keptLength.bytes))
   }
 
   package static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> Answer {
     Answer(
       keys: try answer.count(1), keysOfDatabases: try answer.count(2),
-      length: ByteCount(try answer.count(3)), room: ByteCount(try answer.count(5)),
+      length: ByteCount(try answer.count(3)), keptLength: ByteCount(try answer.count(6)),
+      room: ByteCount(try answer.count(5)),
       index: LogIndex(try answer.number(4)))
   }
 }

@@ -96,6 +96,16 @@ extension KeptRecord {
     }
   }
 
+  package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
+    guard case .metadata(let record) = content else { return true }
+    return HiddenKey(record: record).addToIndexes(of: &snapshot)
+  }
+
+  package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {
+    guard case .metadata(let record) = content else { return }
+    HiddenKey(record: record).removeFromIndexes(of: &snapshot)
+  }
+
   private var record: any StateRecord {
     switch content {
     case .database(let database, _): database

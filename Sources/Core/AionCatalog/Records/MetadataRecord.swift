@@ -54,12 +54,12 @@ extension MetadataRecord {
   }
 
   package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
-    snapshot.metadataLength += ByteCount(length)
+    snapshot.countKeys(length, of: entry.database)
     return true
   }
 
   package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {
-    snapshot.metadataLength -= ByteCount(length)
+    snapshot.countKeys(-length, of: entry.database)
   }
 }
 

@@ -9,7 +9,7 @@ package import AionWire
 /// `ClusterRoleDescriptor` is the shortest example.
 package protocol StateRecord: Hashable, Sendable {
   associatedtype Key: Comparable & Sendable
-  /// The form in which the tree stores a record. Only shards have their own.
+  /// The form in which the tree stores a record. Only shards and hidden keys have their own.
   associatedtype Stored: StoredRecord = Digested<Self>
 
   static var kind: RecordKind { get }
@@ -43,11 +43,13 @@ package protocol StateRecord: Hashable, Sendable {
   /// Only for a kind that appears in the assignments of hosts. Nil if none of them changes.
   static func assignments(changedFrom old: Self?, to new: Self?) -> AssignmentScope?
 
-  // The rest has defaults, which only shards replace. The loops are requirements so that the
+  // The rest has defaults, which few kinds replace. The loops are requirements so that the
   // compiler specializes them for each kind.
 
   init(_ key: Key, _ stored: Stored)
   func stored(with hash: RecordHash) -> Stored
+  /// - Parameter scratch: A buffer, which is reused to save allocations.
+  func hash(using scratch: inout WireWriter) -> RecordHash
   /// Appends records from `rank` on, until `writer` has `limit` bytes. Returns the next rank.
   static func encode(
     _ snapshot: ClusterSnapshot, from rank: Int, into writer: inout WireWriter, upTo limit: Int
@@ -90,8 +92,7 @@ extension StateRecord {
     writer.message(Self.kind.field) { encode(into: &$0) }
   }
 
-  /// - Parameter scratch: A buffer, which is reused to save allocations.
-  func hash(using scratch: inout WireWriter) -> RecordHash {
+  package func hash(using scratch: inout WireWriter) -> RecordHash {
     scratch.removeAll()
     encodeField(into: &scratch)
     return scratch.withUnsafeBytes { RecordHash(of: $0) }

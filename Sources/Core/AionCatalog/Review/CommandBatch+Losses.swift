@@ -52,6 +52,7 @@ extension Command {
   fileprivate var concernsLosses: Bool {
     if case .createTable(let request, _) = self { return request.id != nil }
     if case .dropKeeping = self { return true }
+    if case .dropHidingKeys = self { return true }
     if case .undrop = self { return true }
     if case .dropDatabase = self { return true }
     if case .dropRole = self { return true }

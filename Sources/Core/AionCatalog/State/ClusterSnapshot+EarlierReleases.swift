@@ -69,6 +69,10 @@ extension ClusterState {
 }
 
 extension Command {
+  fileprivate var undropsDatabase: Bool {
+    if case .undrop(.database, _) = self { true } else { false }
+  }
+
   /// Each new leader logs one, which must not make all earlier clients fetch the whole state.
   fileprivate var onlyGuardsAgainstRollbacks: Bool {
     guard case .reconcile(let step) = self else { return false }
@@ -103,6 +107,13 @@ extension Change {
       change.batch.commands[0] = .applyOnce(key: key, fingerprint: fingerprint)
       return change.readable(at: level)
     }
+    if level < .hidesKeys, case .success = outcome {
+      for case (let place, .dropHidingKeys(let id, let until)) in batch.commands.enumerated() {
+        var change = self
+        change.batch.commands[place] = .dropKeeping(.database(id), until: until)
+        return change.readable(at: level)
+      }
+    }
     func isHidden(_ command: Command) -> Bool {
       if case .check(let condition) = command { return level < condition.level }
       return command.isOfRandomSession
@@ -124,6 +135,12 @@ extension Change {
       wasSkippedForKey
     {
       // The client may lack that key, and would apply the batch again.
+      return .state
+    }
+    if level < .hidesKeys, state.featureLevel >= .hidesKeys,
+      batch.commands.contains(where: \.undropsDatabase)
+    {
+      // The client may lack the keys that come back.
       return .state
     }
     // After a conflict, only the session of its author has changed.

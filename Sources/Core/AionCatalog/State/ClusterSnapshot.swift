@@ -46,6 +46,7 @@ public struct ClusterSnapshot: Sendable {
   package var timelines = RecordTree<LogIndex, Timeline>()
   package var diskRecords = RecordTree<NodeID, DiskEvidence>()
   package var keyClaims = RecordTree<KeyClaim.Key, KeyClaim>()
+  package var hiddenKeys = RecordTree<MetadataKey, MetadataRecord>()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
@@ -54,6 +55,7 @@ public struct ClusterSnapshot: Sendable {
     PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
     TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self, KeyedWrite.self,
     KeptRecord.self, PurgeRecord.self, Timeline.self, DiskEvidence.self, KeyClaim.self,
+    HiddenKey.self,
   ]
 
   // Derived from the records above, and never encoded.
@@ -71,6 +73,10 @@ public struct ClusterSnapshot: Sendable {
   var claimedLengths = OrderedTree<UInt32, Int>()
   /// The part of `metadataRoom` that is in use.
   package var metadataLength = ByteCount.zero
+  /// The same for the keys of the databases that are dropped and kept. They take none of the room.
+  package var keptKeysLength = ByteCount.zero
+  /// The part of either that belongs to each database, except the cluster's own keys.
+  var keyLengths = OrderedTree<DatabaseID, Int>()
   /// The digest of all records, without that of the counters.
   package var recordDigest = StateDigest.empty
 

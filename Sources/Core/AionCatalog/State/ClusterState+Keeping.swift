@@ -62,6 +62,7 @@ extension ClusterState {
       if let table = kept.table { notePurge(of: table) }
       remove(kept)
     }
+    if case .database(let id) = target { purgeHiddenKeys(of: id) }
   }
 
   /// Call it while the table still has its shards.

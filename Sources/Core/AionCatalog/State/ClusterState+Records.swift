@@ -1,8 +1,8 @@
 import AionModel
 import AionWire
 
-// Only these functions change records. Each also updates the derived indexes, the digest, and the
-// summary for watchers.
+// Only these functions change records, and those of ClusterState+Keys.swift. Each also updates the
+// derived indexes, the digest, and the summary for watchers.
 
 extension ClusterState {
   /// Adds a record, or replaces the one with its key.
@@ -27,6 +27,7 @@ extension ClusterState {
 
   /// Also removes the records that belong to the database.
   mutating func remove(_ database: DatabaseDescriptor) {
+    removeKeys(under: MetadataKey(database: database.id, bytes: []))
     for records in ClusterSnapshot.recordKinds { removeAll(records, in: database.id) }
     remove(DatabaseDescriptor.self, forKey: database.id)
   }

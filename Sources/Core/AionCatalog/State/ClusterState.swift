@@ -126,7 +126,7 @@ public struct ClusterState: Sendable {
       return if case .done = outcome { Self.done } else { [outcome] }
     }
     // While a copy exists, each change copies its path of the tree.
-    let before = snapshot.mayRefuseHalfway(commands) ? snapshot : nil
+    var before = snapshot.mayRefuseHalfway(commands) ? snapshot : nil
     var outcomes: [CommandOutcome] = []
     outcomes.reserveCapacity(commands.count)
     do throws(ClusterError) {
@@ -140,6 +140,9 @@ public struct ClusterState: Sendable {
       snapshot = before
       snapshot.checkedEntryTotal = checked
       throw error
+    }
+    if let count = before?.keyCount, count > snapshot.keyCount + Self.mostRewrittenKeys {
+      releaseElsewhere(before.take())
     }
     return outcomes
   }

@@ -182,7 +182,8 @@ extension ReplicatedControlPlane {
     // A new leader may not have applied the last entries of the former one yet.
     try await confirmRead()
     let applied = try await losses.propose(
-      batch, keepingLastPassword: keepsPassword, unsettled: unsettled)
+      batch.hidingKeys(in: catalog.snapshot), keepingLastPassword: keepsPassword,
+      unsettled: unsettled)
     commits.add(.now - start)
     return applied
   }

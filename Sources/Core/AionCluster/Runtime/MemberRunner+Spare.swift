@@ -68,5 +68,7 @@ extension MemberRunner {
 
 extension ClusterSnapshot {
   /// The metadata, and 64 bytes for each record. It takes constant time.
-  package var estimatedSize: ByteCount { metadataLength + ByteCount(64 * recordCount) }
+  package var estimatedSize: ByteCount {
+    metadataLength + keptKeysLength + ByteCount(64 * recordCount)
+  }
 }

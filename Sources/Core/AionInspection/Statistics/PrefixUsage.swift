@@ -28,7 +28,7 @@ package struct PrefixUsage {
     }
     if others.keys > 0 { table.add(["\(others.size)", grouped(others.keys), "", "(all others)"]) }
     return table.text()
-      + "\n\nall metadata takes \(state.metadataLength) of \(state.metadataRoom)"
+      + "\n\nall metadata takes \(state.useOfRoom)"
   }
 
   package var fields: JSONValue {
@@ -41,6 +41,7 @@ package struct PrefixUsage {
     return JSONValue(fields: [
       "index": .unsigned(state.applied.rawValue),
       "bytes": .number(Int64(state.metadataLength.bytes)),
+      "keptBytes": .number(Int64(state.keptKeysLength.bytes)),
       "limit": .number(Int64(state.metadataRoom.bytes)), "prefixes": .list(prefixes),
       "otherKeys": .number(Int64(others.keys)), "otherBytes": .number(Int64(others.size.bytes)),
     ])

@@ -29,6 +29,8 @@ public struct FeatureLevel: Identity {
   package static let setsRoom: FeatureLevel = 6
   /// From this level on, the leader of a group keeps each idempotency key for a time.
   package static let timesKeys: FeatureLevel = 7
+  /// From this level on, the drop of a database hides its keys, and copies none.
+  package static let hidesKeys: FeatureLevel = 7
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -40,7 +42,7 @@ public struct FeatureLevel: Identity {
     case 4: "rollbacks of members and nodes are noticed, and routes follow shards after a restore"
     case 5: "transactions on metadata, conditions in a batch, and the deletion of a prefix"
     case 6: "conditions on ranges and counts, more room for metadata, and sessions with random ids"
-    case 7: "idempotency keys last two minutes at least, however busy the group is"
+    case 7: "idempotency keys last two minutes at least, and a drop takes no time for its keys"
     default: nil
     }
   }

@@ -40,7 +40,9 @@ public final class SharedMachine<Machine: StateMachine>: Sendable {
   func advance(to index: LogIndex) { state.withLock { $0.advance(to: index) } }
 
   /// Replaces the state by one that came in a snapshot.
-  func replace(by view: Machine.View) { state.withLock { $0 = Machine(view) } }
+  func replace(by view: Machine.View) {
+    releaseElsewhere(state.withLock { exchange(&$0, with: Machine(view)) })
+  }
 }
 
 /// The applied state of the catalog.

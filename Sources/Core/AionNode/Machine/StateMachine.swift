@@ -74,6 +74,12 @@ public protocol StateMachine: Sendable {
   static func decode(
     at index: LogIndex, next: () throws(NodeFault) -> [UInt8]?
   ) throws(NodeFault) -> View
+
+  /// The same, for a state that will replace `former`. A member holds both for a moment, so a large
+  /// state should share the memory of what has not changed. By default it shares nothing.
+  static func decode(
+    at index: LogIndex, replacing former: View, next: () throws(NodeFault) -> [UInt8]?
+  ) throws(NodeFault) -> View
 }
 
 extension StateMachine {
@@ -82,6 +88,13 @@ extension StateMachine {
 
   /// The default, for a state machine without feature levels.
   public static func featureLevel(of view: View) -> FeatureLevel { .first }
+
+  /// The default, which shares nothing.
+  public static func decode(
+    at index: LogIndex, replacing former: View, next: () throws(NodeFault) -> [UInt8]?
+  ) throws(NodeFault) -> View {
+    try decode(at: index, next: next)
+  }
 
   /// Always false.
   @available(*, deprecated, message: "nothing calls it: entries are applied after their sync")
@@ -165,7 +178,14 @@ extension ClusterState: StateMachine {
   public static func decode(
     at index: LogIndex, next: () throws(NodeFault) -> [UInt8]?
   ) throws(NodeFault) -> ClusterSnapshot {
+    try decode(at: index, replacing: ClusterSnapshot(), next: next)
+  }
+
+  public static func decode(
+    at index: LogIndex, replacing former: ClusterSnapshot, next: () throws(NodeFault) -> [UInt8]?
+  ) throws(NodeFault) -> ClusterSnapshot {
     var decoder = SnapshotDecoder()
+    if former.recordCount > 0 { decoder.former = former }
     while let chunk = try next() {
       do throws(WireError) { try decoder.read(chunk) } catch {
         throw .undecodableSnapshot(at: index, error)

@@ -89,7 +89,8 @@ extension Node {
   public mutating func nextSnapshotReading() -> SnapshotReading<Directory, Machine>? {
     guard fault == nil, let current = received, case .due = current.reading else { return nil }
     received?.reading = .underWay
-    return SnapshotReading(contents: current.file.contents, metadata: current.offer.metadata)
+    return SnapshotReading(
+      contents: current.file.contents, metadata: current.offer.metadata, machine: machine)
   }
 
   /// Takes the state that was read from a snapshot. If the file cannot be read although every chunk

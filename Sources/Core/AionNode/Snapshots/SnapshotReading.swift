@@ -5,6 +5,8 @@ import AionRaft
 public struct SnapshotReading<Directory: LogDirectory, Machine: StateMachine>: Sendable {
   let contents: ReceivedContents<Directory>
   let metadata: SnapshotMetadata
+  /// Not its view: the member may let go of its old state before this job has ended.
+  let machine: SharedMachine<Machine>
 
   /// Reads and verifies the complete file, and builds the state.
   public func run() -> SnapshotRead<Machine> {
@@ -17,7 +19,9 @@ public struct SnapshotReading<Directory: LogDirectory, Machine: StateMachine>: S
       guard reader.description.metadata == metadata else {
         throw .inconsistent(.brokenMembership(reader.description.metadata.membership))
       }
-      return try Machine.read(reader)
+      return try Machine.read(reader) { index, next throws(NodeFault) in
+        try Machine.decode(at: index, replacing: machine.view, next: next)
+      }
     }
   }
 }

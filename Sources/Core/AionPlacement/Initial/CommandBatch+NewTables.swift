@@ -72,7 +72,7 @@ extension CommandBatch {
       }
       // A refusal does not end the loop: the command may name a shard that a sample lacks.
       if place < last, !commands[place].isCondition {
-        state.apply(CommandBatch(batch.commands[place]), at: state.snapshot.applied.next)
+        state.rehearse(CommandBatch(batch.commands[place]).hidingKeys(in: snapshot))
       }
     }
     return batch

@@ -106,9 +106,7 @@ extension Databases {
             return
           }
           let drops: [Command] = [.dropDatabase(id), .dropIdleDatabase(id)]
-          let isKept = change.batch.commands.contains {
-            if case .dropKeeping(.database(id), _) = $0 { true } else { false }
-          }
+          let isKept = change.batch.commands.contains { $0.keptDrop == .database(id) }
           if isKept || change.batch.commands.contains(where: { drops.contains($0) }) {
             drop = (change, !hasChanged)
           }

@@ -11,8 +11,9 @@ extension Metadata {
       commandName: "room",
       abstract: "Show how much all metadata takes and may take, or set the latter.",
       discussion: """
-        An entry takes its key, its value, and 128 bytes. Setting the room needs the role admin. A \
-        member whose memory or disk is too small for it warns here, and in aionctl status.
+        An entry takes its key, its value, and 128 bytes. KEPT are the keys of dropped \
+        databases, which may take as much again. Setting the room needs the role admin. A member \
+        whose memory or disk is too small for it warns here, and in aionctl status.
         """)
 
     private static let form = ValueForm<ByteCount>.byteCount(.zero...Limits.largestMetadataRoom)
@@ -37,7 +38,9 @@ extension Metadata {
         }
         let usage = try await plane.ask(
           MetadataUsageQuery(prefix: MetadataKey(database: .cluster, bytes: [])))
-        return Sheet(columns: ["used", "room"], rows: [[.size(usage.length), .size(usage.room)]])
+        return Sheet(
+          columns: ["used", "room", "kept"],
+          rows: [[.size(usage.length), .size(usage.room), .size(usage.keptLength)]])
       }
     }
 

@@ -29,7 +29,7 @@ extension Console {
       of: state, under: bytes, in: bytes.isEmpty ? named : prefix.database, limit: 20)
     let facts = HTML.facts([
       "Keys": "\(shares.total.keys)", "Size": "\(shares.total.size)",
-      "All metadata": "\(state.metadataLength) of \(state.metadataRoom)",
+      "All metadata": "\(state.useOfRoom)",
     ])
     let sections: [HTML] = [
       "<section>\(form)\(facts)</section>", .section("The largest prefixes", table(of: shares)),

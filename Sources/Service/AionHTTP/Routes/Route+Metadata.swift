@@ -110,5 +110,8 @@ extension Form<ClusterSnapshot> {
       $0.metadataLength.bytes
     }
     Property("room", .count, "In bytes.") { $0.metadataRoom.bytes }
+    Property("kept", .count, "In bytes: of dropped databases, which may take as much again.") {
+      $0.keptKeysLength.bytes
+    }
   }
 }

@@ -45,6 +45,9 @@ extension MetricsPage {
     page.single(
       "aion_metadata_room_bytes", .gauge, "The size above which more metadata is refused.",
       state.metadataRoom.bytes)
+    page.single(
+      "aion_metadata_kept_bytes", .gauge, "Size of the keys that dropped databases keep.",
+      state.keptKeysLength.bytes)
     let undecided = state.undecided().map(\.id)
     page.single(
       "aion_undecided_transactions", .gauge, "Transactions that are neither committed nor aborted.",

@@ -108,7 +108,7 @@ extension CommandProposer {
   ///
   /// - Parameter until: When the leader purges it. For nil a server takes its setting
   /// `nodes.keep_dropped`. Without a server only `purge` ends the keeping.
-  /// - Throws: As `dropTable` and `dropIdleDatabase`.
+  /// - Throws: As `dropTable` and `dropIdleDatabase`; `Refusals.tooManyKeptKeys`.
   public func dropKeeping(_ target: DropTarget, until: WallTime? = nil) async throws(ClusterError) {
     _ = try await propose(.dropKeeping(target, until: until))
   }

@@ -48,9 +48,8 @@ struct Undrop: CatalogCommand {
       $0.dropped == head.dropped
     }
     // Kept metadata does not count against the limit, so others may have used its room.
-    var length = 0
-    for case .metadata(let record) in rest.map(\.content) { length += record.length }
-    try state.snapshot.requireMetadataRoom(for: length)
+    let length = target.table == nil ? state.snapshot.lengthOfKeys(in: target.database) : .zero
+    try state.snapshot.requireMetadataRoom(for: length.bytes)
     state.bringBack(head)
     for kept in rest {
       // One batch can drop two tables of one name. The second stays kept, with its shards.
@@ -58,6 +57,7 @@ struct Undrop: CatalogCommand {
       if let shard = kept.shard, state.snapshot.kept(.table(shard.key.table)) != nil { continue }
       state.bringBack(kept)
     }
+    if case .database(let id) = target { state.revealKeys(of: id) }
     return .done
   }
 }

@@ -28,17 +28,7 @@ struct DeleteMetadataPrefix: CatalogCommand {
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     try prefix.check(as: "prefix")
     if !prefix.database.isCluster { _ = try state.requireDatabase(prefix.database) }
-    let run = state.snapshot.metadataRecords.elements(under: prefix)
-    guard !run.isEmpty else { return .done }
-    if state.effects.draft.hasRoom(forEntries: run.count) {
-      MetadataRecord.remove(run, from: &state)
-    } else {
-      // A full summary would make the watchers of all other prefixes list again.
-      var draft = exchange(&state.effects.draft, with: SummaryDraft())
-      draft.note(.manyEntries(prefix.database, prefix: prefix.bytes))
-      MetadataRecord.remove(run, from: &state)
-      state.effects.draft = draft
-    }
+    state.removeKeys(under: prefix)
     return .done
   }
 }

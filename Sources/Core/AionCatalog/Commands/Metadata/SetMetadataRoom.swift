@@ -44,6 +44,12 @@ extension ClusterSnapshot {
     clusterRecords.read(.cluster) { $0.record.metadataRoom } ?? Limits.metadataLength
   }
 
+  /// For people, such as "3 MiB of 256 MiB".
+  package var useOfRoom: String {
+    "\(metadataLength) of \(metadataRoom)"
+      + (keptKeysLength > .zero ? ", and dropped databases keep \(keptKeysLength)" : "")
+  }
+
   func hasMetadataRoom(for growth: Int) -> Bool {
     metadataLength.bytes + growth <= metadataRoom.bytes
   }

@@ -42,9 +42,7 @@ struct ListedStates: Sendable {
   }
 
   /// To free an old state may take long, and the caller may be the thread that applies the log.
-  private mutating func dropFirst() {
-    Task.detached { [state = kept.removeFirst().state] in withExtendedLifetime(state) {} }
-  }
+  private mutating func dropFirst() { releaseElsewhere(kept.removeFirst().state) }
 }
 
 extension ChangeFeed {

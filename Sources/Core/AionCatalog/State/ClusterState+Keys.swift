@@ -1,0 +1,115 @@
+package import AionModel
+import Synchronization
+
+// Changes of many keys at once. They run on the member's thread, which answers nobody meanwhile. So
+// they move whole subtrees, and another thread frees the memory.
+extension ClusterState {
+  /// An undrop writes up to so many keys anew, so that their watchers get each of them.
+  static var mostRewrittenKeys: Int { 1_024 }
+
+  mutating func removeKeys(under prefix: MetadataKey) {
+    let ranks = snapshot.metadataRecords.elements(under: prefix).indices
+    guard !effects.draft.hasRoom(forEntries: ranks.count) else {
+      return MetadataRecord.remove(snapshot.metadataRecords.elements(under: prefix), from: &self)
+    }
+    // A full summary would make the watchers of all other prefixes list again.
+    note(.manyEntries(prefix.database, prefix: prefix.bytes))
+    let length = discard(snapshot.metadataRecords.extract(ranks: ranks))
+    snapshot.countKeys(-length, of: prefix.database)
+  }
+
+  mutating func hideKeys(of database: DatabaseID) {
+    let all = MetadataKey(database: database, bytes: [])
+    let keys = snapshot.metadataRecords.extract(
+      ranks: snapshot.metadataRecords.elements(under: all).indices)
+    if effects.draft.hasRoom(forEntries: keys.count) {
+      for (key, _) in keys.elements { effects.draft.note(key: key.bytes, value: nil, in: database) }
+    } else {
+      note(.manyEntries(database))
+    }
+    snapshot.hiddenKeys.insert(run: keys)
+    let length = snapshot.lengthOfKeys(in: database)
+    snapshot.metadataLength -= length
+    snapshot.keptKeysLength += length
+  }
+
+  mutating func revealKeys(of database: DatabaseID) {
+    let keys = takeHiddenKeys(of: database)
+    guard !keys.isEmpty else { return }
+    let length = snapshot.lengthOfKeys(in: database)
+    snapshot.keptKeysLength -= length
+    snapshot.metadataLength += length
+    snapshot.metadataRecords.insert(run: keys)
+    guard keys.count <= Self.mostRewrittenKeys else { return note(.manyEntries(database)) }
+    for (_, stored) in keys.elements {
+      var record = stored.record
+      record.entry.index = index
+      put(record)
+    }
+  }
+
+  mutating func purgeHiddenKeys(of database: DatabaseID) {
+    snapshot.countKeptKeys(-discard(takeHiddenKeys(of: database)), of: database)
+  }
+
+  private mutating func takeHiddenKeys(
+    of database: DatabaseID
+  ) -> RecordTree<MetadataKey, MetadataRecord> {
+    let all = MetadataKey(database: database, bytes: [])
+    return snapshot.hiddenKeys.extract(ranks: snapshot.hiddenKeys.elements(under: all).indices)
+  }
+
+  /// Takes keys out of the digest that have left their tree.
+  ///
+  /// - Returns: The sum of their lengths.
+  private mutating func discard(_ keys: consuming RecordTree<MetadataKey, MetadataRecord>) -> Int {
+    guard !keys.isEmpty else { return 0 }
+    var (length, digest) = (0, snapshot.recordDigest)
+    keys.elements.forEachValue { stored in
+      length += stored.record.length
+      digest.subtract(stored.hash)
+    }
+    snapshot.recordDigest = digest
+    effects.changedRecords = true
+    releaseElsewhere(keys)
+    return length
+  }
+}
+
+/// Gives up the caller's reference on another thread. To free ten million keys takes a second.
+package func releaseElsewhere<Value: Sendable>(_ value: consuming Value) {
+  let box = Released(value)
+  Task.detached(priority: .utility) { _ = box.value.withLock { $0.take() } }
+}
+
+private final class Released<Value: Sendable>: Sendable {
+  let value: Mutex<Value?>
+
+  init(_ value: consuming Value) { self.value = Mutex(value) }
+}
+
+extension ClusterSnapshot {
+  /// What the keys of a database take of the room, or would take after its undrop.
+  package func lengthOfKeys(in database: DatabaseID) -> ByteCount {
+    ByteCount(keyLengths[database] ?? 0)
+  }
+
+  var keyCount: Int { metadataRecords.count + hiddenKeys.count }
+
+  /// - Parameter growth: In bytes; negative for keys that are removed.
+  @inline(__always)
+  mutating func countKeys(_ growth: Int, of database: DatabaseID) {
+    metadataLength = ByteCount(metadataLength.bytes + growth)
+    if !database.isCluster { add(growth, toLengthOf: database) }
+  }
+
+  mutating func countKeptKeys(_ growth: Int, of database: DatabaseID) {
+    keptKeysLength = ByteCount(keptKeysLength.bytes + growth)
+    add(growth, toLengthOf: database)
+  }
+
+  private mutating func add(_ growth: Int, toLengthOf database: DatabaseID) {
+    let length = (keyLengths[database] ?? 0) + growth
+    keyLengths[database] = length == 0 ? nil : length
+  }
+}
