@@ -95,9 +95,9 @@ struct HiddenKeyTests {
     try machine.apply(.setMetadataRoom(ByteCount(8_000 * Self.length)))
     #expect(
       machine.words(refusing: .dropHidingKeys(3))
-        == "ZA142 the keys of database 3 take 393000 bytes, and dropped databases keep 786000 of at "
-        + "most 1048000. First purge database 4 (\"wiki\", 393000 bytes), or drop this one without "
-        + "keeping it (aionctl databases purge, or drop --purge)")
+        == "ZA142 the keys of database 3 take 393000 bytes, and dropped databases keep 786000 of "
+        + "at most 1048000. First purge database 4 (\"wiki\", 393000 bytes), or drop this one "
+        + "without keeping it")
     for works in [.dropIdleDatabase(3), .dropKeeping(.database(3))] as [Command] {
       var copy = machine
       try copy.apply(works, .createDatabase("empty"), .dropHidingKeys(5))

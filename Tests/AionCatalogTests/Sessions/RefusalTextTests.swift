@@ -122,8 +122,7 @@ struct RefusalTextTests {
     sample(
       "tooManyKeptKeys", "ZA142", .dropHidingKeys(3),
       #"the keys of database 3 take 129 bytes, and dropped databases keep 129 of at most 200. "#
-        + #"First purge database 2 ("shop", 129 bytes), or drop this one without keeping it "#
-        + "(aionctl databases purge, or drop --purge)",
+        + #"First purge database 2 ("shop", 129 bytes), or drop this one without keeping it"#,
       after: .raiseFeatureLevel(to: 7), .setMetadataRoom(ByteCount(200)), .createDatabase("blog"),
       .putMetadata([1], value: [], in: 2), .dropHidingKeys(2), .putMetadata([1], value: [], in: 3)),
     hosted(

@@ -9,12 +9,14 @@ struct ReferenceDrop {
 
 extension ReferenceCluster {
   mutating func applyToDrops(_ command: Command, at index: UInt64) throws(ClusterError) {
+    let level: FeatureLevel = if case .dropHidingKeys = command { 7 } else { 3 }
+    if featureLevel < level { throw .needsFeatureLevel(level, current: featureLevel) }
     let drop = ReferenceDrop(before: self, index: index)
     switch command {
     case .dropKeeping(.table(let key), _):
       _ = try apply(.dropTable(key), at: index)
       drops[.table(key)] = drop
-    case .dropKeeping(.database(let id), _):
+    case .dropKeeping(.database(let id), _), .dropHidingKeys(let id, _):
       _ = try apply(.dropIdleDatabase(id), at: index)
       drops = drop.before.drops
       for shard in drop.before.shards where shard.key.database == id {

@@ -62,11 +62,7 @@ extension ReferenceCluster {
         throw Refusals.invalidArgument("the room for metadata can be 2 GiB at most")
       }
       extras.room = room.bytes
-    case .dropHidingKeys(let id, let until):
-      if featureLevel < 7 { throw .needsFeatureLevel(7, current: featureLevel) }
-      try applyToDrops(.dropKeeping(.database(id), until: until), at: index)
-    case .dropKeeping, .undrop, .purge, .barNode:
-      if featureLevel < 3 { throw .needsFeatureLevel(3, current: featureLevel) }
+    case .dropKeeping, .dropHidingKeys, .undrop, .purge, .barNode:
       try applyToDrops(command, at: index)
     default:
       if featureLevel < 2 { throw .needsFeatureLevel(2, current: featureLevel) }

@@ -68,7 +68,7 @@ extension ClusterSnapshot {
 extension Refusals {
   /// Dropped databases keep so many keys that those of one more do not fit.
   public static let tooManyKeptKeys = NamedRefusal("ZA142") { (reason: String) in
-    "\(reason), or drop this one without keeping it (aionctl databases purge, or drop --purge)"
+    "\(reason), or drop this one without keeping it"
   }
 }
 
