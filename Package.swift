@@ -417,12 +417,6 @@ let tests: [Target] = [
       "AionCluster", "AionRPC", "AionServer", "AionSimulation", "AionInspection", lifecycle,
       metrics,
     ], packageAccess: false),
-  // Outside the package, like the programs that still use these names.
-  .testTarget(
-    name: "FormerNamesTests",
-    dependencies: [
-      "AionModel", "AionRaft", "AionLog", "AionNode", "AionCluster", "AionSimulation",
-    ], packageAccess: false),
   .testTarget(name: "TidyTests", dependencies: ["Replacements"], swiftSettings: optimized),
 ]
 

@@ -156,19 +156,4 @@ struct SyncOrderTests {
     node.propose([Submission((), encoded: [1])], from: 0, at: .epoch, effects: &effects)
     #expect(Self.applications.elements == ["sync", "apply"])
   }
-
-  @available(*, deprecated, message: "uses the former requirements")
-  @Test("The requirements of release 0.2.0 still reach a conformance, and have defaults")
-  func formerRequirements() throws {
-    func allows<Machine: StateMachine>(_: Machine.Type, _ command: Machine.Command) -> Bool {
-      Machine.mayApplyBeforeSync(command)
-    }
-    #expect(allows(Eager.self, ()) && !allows(ClusterState.self, CommandBatch(write(1))))
-    let directory = ObservedDirectory(base: InMemoryDisk().root)
-    let events = Trace<ObservedDirectory.Event>()
-    directory.observer.handler.withLock { $0 = { events.append($0) } }
-    let files: [any LogFile] = [try directory.create("own"), try directory.base.create("default")]
-    for file in files { file.beginSync(of: ByteCount.zero..<ByteCount(1)) }
-    #expect(events.elements == [.beginSync])
-  }
 }

@@ -118,7 +118,7 @@ struct AionCtlRefusalTests {
       #expect(try await run("shards", "list", "2024").output.contains("3/7/shard-0"))
       let changes = try await run("changes", "--from", "1", "--database", "2024")
       #expect(changes.output.contains("3/7/shard-0"), "\(changes)")
-      // A shard that was left behind is found by the id that `shards list --orphans` shows.
+      // A shard that was left behind is found by the id that `shards list --dangling` shows.
       let orphan = ShardKey(database: 2024, relation: 9, shard: 0)
       let leader = ShardPlacement(shard: 0, node: "a", role: .leader)
       shared.apply(CommandBatch(.upsertShard(ShardDescriptor(key: orphan, placements: [leader]))))
@@ -136,11 +136,11 @@ struct AionCtlRefusalTests {
         let leader = ShardPlacement(shard: 0, node: node, role: .leader)
         shared.apply(CommandBatch(.upsertShard(ShardDescriptor(key: key, placements: [leader]))))
       }
-      let all = try await run("shards", "list", "--orphans").output.split(separator: "\n")
+      let all = try await run("shards", "list", "--dangling").output.split(separator: "\n")
       #expect(
         all.dropFirst() == ["2/8/shard-0  x:leader  node x", "9/7/shard-0  a:leader  database 9"])
-      #expect(try await run("shards", "list", "--orphans", "shop").output.contains("node x"))
-      #expect(try await run("shards", "list", "--orphans", "--problems").exitCode == 64)
+      #expect(try await run("shards", "list", "--dangling", "shop").output.contains("node x"))
+      #expect(try await run("shards", "list", "--dangling", "--problems").exitCode == 64)
     }
   }
 }

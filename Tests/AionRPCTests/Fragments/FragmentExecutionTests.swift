@@ -55,23 +55,6 @@ struct FragmentExecutionTests {
     await rig.close()
   }
 
-  @available(*, deprecated, message: "uses the former name")
-  @Test("The chunks of a result also come under the former name")
-  func formerName() async throws {
-    let rig = try await FragmentRig { _, result throws(ClusterError) in
-      try await result.send([1, 2])
-    }
-    let received = Mutex<[UInt8]>([])
-    try await rig.executor.execute(
-      on: "node-a", FragmentPlan("scan", body: []), options: rig.options(),
-      eachPiece: { chunk in
-        received.withLock { $0 += chunk }
-        return true
-      })
-    #expect(received.withLock { $0 } == [1, 2])
-    await rig.close()
-  }
-
   @Test("A result without end is cut off, and the engine stops")
   func endless() async throws {
     let ends = AsyncStream<ClusterError>.makeStream()

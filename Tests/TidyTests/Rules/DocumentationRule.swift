@@ -72,7 +72,6 @@ struct DocumentationRule: Rule {
   private func isDocumented(_ line: Int, in file: SourceFile) -> Bool {
     var above = line - 1
     while above >= 0, file.lines[above].drop(while: { $0 == " " }).hasPrefix("@") {
-      if file.lines[above].contains("deprecated, renamed:") { return true }
       above -= 1
     }
     guard above >= 0 else { return false }

@@ -59,30 +59,3 @@ public struct ReplicaConfiguration: Hashable, Sendable {
     self.leavingTicks = leavingTicks
   }
 }
-
-// MARK: Former names
-
-extension ReplicaConfiguration {
-  /// The former name of `commitDelay`.
-  @available(*, deprecated, renamed: "commitDelay")
-  public var gathering: Duration {
-    get { commitDelay }
-    set { commitDelay = newValue }
-  }
-
-  /// The former name of the initializer with `commitDelay`.
-  @available(*, deprecated, message: "gathering is called commitDelay")
-  public init(
-    identity: LogIdentity, beginning: NodeBeginning,
-    storage: DurableConfiguration = DurableConfiguration(), tick: Duration = .milliseconds(100),
-    electionTicks: Int = 10, gathering: Duration,
-    maximumQueuedRequests: Int = 65_536, maximumQueuedEnvelopes: ByteCount = .mebibytes(64),
-    leavingTicks: Int = ReplicaConfiguration.leavingTicks
-  ) {
-    self.init(
-      identity: identity, beginning: beginning, storage: storage, tick: tick,
-      electionTicks: electionTicks, commitDelay: gathering,
-      maximumQueuedRequests: maximumQueuedRequests, maximumQueuedEnvelopes: maximumQueuedEnvelopes,
-      leavingTicks: leavingTicks)
-  }
-}

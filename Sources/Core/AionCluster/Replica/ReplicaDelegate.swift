@@ -37,8 +37,3 @@ extension ReplicaDelegate {
   /// Does nothing.
   public func noted(_ event: PlaneEvent) {}
 }
-
-/// The former name of `ReplicaDelegate`.
-@available(*, deprecated, renamed: "ReplicaDelegate")
-@_documentation(visibility: internal)
-public typealias ReplicaOutlet = ReplicaDelegate

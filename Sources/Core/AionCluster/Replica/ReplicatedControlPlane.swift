@@ -140,16 +140,6 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
       try await OpenMember.start(setup), room: room, syncs: syncs, configuration,
       delegate: delegate)
   }
-
-  /// The former name of `open(at:configuration:delegate:on:progress:)`.
-  @available(*, deprecated, renamed: "open(at:configuration:delegate:on:progress:)")
-  public static func open(
-    at path: String, configuration: ReplicaConfiguration, outlet: any ReplicaDelegate,
-    on thread: (any ReplicaThread)? = nil, progress: (@Sendable (OpeningStage) -> Void)? = nil
-  ) async throws(NodeFault) -> ReplicatedControlPlane {
-    try await open(
-      at: path, configuration: configuration, delegate: outlet, on: thread, progress: progress)
-  }
 }
 
 // MARK: Writing

@@ -23,10 +23,6 @@ public protocol LogFile: AnyObject, Sendable {
   /// After a failure, the state of those writes on the disk is unknown. Callers do not retry.
   func sync() throws(FileError)
 
-  /// Has no effect.
-  @available(*, deprecated, message: "nothing calls it: the log only calls sync()")
-  func beginSync(of range: Range<ByteCount>)
-
   /// Begins to move the bytes before `end` to the disk, so that the next `sync` has less to do. It
   /// makes nothing durable, and leaves errors to that sync. By default it does nothing.
   func beginWriteback(before end: ByteCount)
@@ -39,10 +35,6 @@ public protocol LogFile: AnyObject, Sendable {
 }
 
 extension LogFile {
-  /// Does nothing.
-  @available(*, deprecated, message: "nothing calls it: the log only calls sync()")
-  public func beginSync(of range: Range<ByteCount>) {}
-
   /// Does nothing.
   public func beginWriteback(before end: ByteCount) {}
 }

@@ -34,10 +34,6 @@ public protocol StateMachine: Sendable {
   /// The feature level of a state.
   static func featureLevel(of view: View) -> FeatureLevel
 
-  /// Has no effect.
-  @available(*, deprecated, message: "nothing calls it: entries are applied after their sync")
-  static func mayApplyBeforeSync(_ command: Command) -> Bool
-
   /// Applies the entry at `index`. A refused command changes nothing except the record of its
   /// proposer's session, if the state has one.
   ///
@@ -95,10 +91,6 @@ extension StateMachine {
   ) throws(NodeFault) -> View {
     try decode(at: index, next: next)
   }
-
-  /// Always false.
-  @available(*, deprecated, message: "nothing calls it: entries are applied after their sync")
-  public static func mayApplyBeforeSync(_ command: Command) -> Bool { false }
 
   /// Decodes a command like a release that knows feature levels up to `level`.
   static func decode(

@@ -28,15 +28,12 @@ extension Shards {
     var node: NodeID?
     @Flag(help: "Only shards with problems, and these problems.") var problems = false
     @Flag(help: "Only shards of databases or nodes that do not exist.") var dangling = false
-    @Flag(help: ArgumentHelp("The former name of --dangling.", visibility: .hidden)) var orphans =
-      false
     @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func validate() throws {
-      for (name, isGiven) in [
-        ("orphans", orphans), ("dangling", dangling), ("local", reading.local),
-      ] where problems && isGiven {
+      for (name, isGiven) in [("dangling", dangling), ("local", reading.local)]
+      where problems && isGiven {
         throw ValidationError("give --problems or --\(name)")
       }
       guard let of, of.contains("/"), TableName(argument: of) == nil else { return }
@@ -55,7 +52,7 @@ extension Shards {
         }
         let scope = try await scope(on: plane)
         if problems { return try await sheet(ofProblemsIn: scope, on: plane) }
-        if orphans || dangling {
+        if dangling {
           let state = try await plane.snapshot()
           return Self.sheet(ofOrphansAmong: state.shards().filter(scope.contains), in: state)
         }
