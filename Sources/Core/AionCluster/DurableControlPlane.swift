@@ -211,22 +211,29 @@ extension DurableControlPlane {
     }
   }
 
-  /// The feature level that the batch needs, if the state has a lower one.
+  /// The feature level to raise the state to before the batch; nil if it has that already.
   ///
-  /// - Throws: If that level is not allowed, or if the batch would be refused at it.
+  /// The first write brings an old directory to the floor, and a new one to the newest level. An
+  /// opening raises nothing, because it must work on a full disk, and a program that only reads
+  /// should keep its way back.
+  ///
+  /// - Throws: If the batch needs a level that is not allowed, or if it would be refused.
   @inline(never)
   private func missingLevel(for batch: CommandBatch) throws(ClusterError) -> FeatureLevel? {
     let levels = batch.levels
     let highest = max(levels.needed, levels.known)
-    guard highest > .first, case let current = catalog.read({ $0.featureLevel }), highest > current
-    else { return nil }
-    guard highest <= maximumFeatureLevel ?? highest else {
+    let current = catalog.read { $0.featureLevel }
+    guard max(highest, .floor) > current else { return nil }
+    let allowed = min(maximumFeatureLevel ?? .newest, .newest)
+    guard highest <= max(allowed, current) else {
       throw .needsFeatureLevel(highest, current: current)
     }
-    guard levels.needed > current else { return nil }
+    let isNew = current == .first && catalog.read { $0.recordCount == 0 }
+    let level = max(levels.needed, isNew ? allowed : min(allowed, .floor))
+    guard level > max(current, batch.raisedLevel) else { return nil }
     // A session records a refusal, so its batch must be logged.
-    if batch.stamp == nil, !queue.isClosed { try rehearse(batch, at: levels.needed) }
-    return levels.needed
+    if batch.stamp == nil, !queue.isClosed { try rehearse(batch, at: level) }
+    return level
   }
 
   private func rehearse(_ batch: CommandBatch, at level: FeatureLevel) throws(ClusterError) {

@@ -67,7 +67,7 @@ extension RemoteControlPlane {
     _ command: Command, isConfirmed: Bool = false, mistakes: Mistakes = .refused
   ) async throws -> Bool {
     guard command.needsReview else { return false }
-    let review = try await review([command]) { try await snapshot() }
+    let review = try await review([command])
     if mistakes == .refused, let first = review.findings.compactMap(\.refusal).first { throw first }
     if !isConfirmed, !Question.isPossible { try review.refuseLosses() }
     try Question.warn(

@@ -10,9 +10,7 @@ struct TableNames {
 
   /// Without an answer there are none: the ids say the same.
   init(on plane: RemoteControlPlane) async {
-    guard (try? await plane.supports(TableDescriptor.kind.level)) == true,
-      let rows = try? await plane.answer(to: TableListing())
-    else { return }
+    guard let rows = try? await plane.answer(to: TableListing()) else { return }
     let sheet = Sheet(TableListing.self, rows: rows)
     for case (let id?, let name?) in zip(sheet.texts(in: "table"), sheet.texts(in: "name")) {
       if let key = id[...].leadingTable?.key { all[key] = name }

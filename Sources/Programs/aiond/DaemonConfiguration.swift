@@ -36,8 +36,7 @@ struct DaemonConfiguration {
     server.nodes = Self.nodes(&reading)
     server.storage.backups = Self.backups(&reading)
     for row in DaemonSettings.rows { row.read(&reading, &server) }
-    let upgrade = reading.read(DaemonSettings.upgrade)
-    if reading.isGiven(DaemonSettings.upgrade) { server.upgrade = upgrade }
+    server.upgrade = reading.read(DaemonSettings.upgrade)
     logFormat = reading.read(DaemonSettings.logFormat)
     logLevel = reading.read(DaemonSettings.logLevel)
     server.sharding = reading.readSharding()

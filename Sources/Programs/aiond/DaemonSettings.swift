@@ -55,8 +55,7 @@ enum DaemonSettings {
     name("upgrade"), .choice, standard: server.upgrade,
     help: """
       Who raises the group's feature level after an upgrade: an admin with `aionctl upgrade`, or \
-      the leader by itself. A group that is founded empty goes to the newest level at once, unless \
-      `manual` is given.
+      the leader by itself. A group that is founded empty goes to the newest level at once.
       """)
 
   static let certificate = Setting(

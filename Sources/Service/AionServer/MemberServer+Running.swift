@@ -57,18 +57,15 @@ extension MemberServer: Service {
     }
   }
 
-  /// Waits until the group has a leader, this member has every acknowledged write, and a new group
-  /// has its feature level. Founders wait for each other.
+  /// Waits until the group has a leader, this member has every acknowledged write, and a new or old
+  /// group has its feature level. Founders wait for each other.
   ///
   /// - Throws: `cancelled`, `closed`; code 58030 if the member's disk has failed, and 57P01 if it
   ///   was removed from its group.
   public func untilReady() async throws(ClusterError) {
     while !switchboard.isLeaving {
       try switchboard.fate.check()
-      if switchboard.isFounded.load(ordering: .acquiring), (try? await member.confirmRead()) != nil
-      {
-        return
-      }
+      if !member.isBelowFloor, (try? await member.confirmRead()) != nil { return }
       guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { throw .cancelled }
     }
     try switchboard.fate.check()

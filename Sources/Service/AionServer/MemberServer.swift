@@ -239,10 +239,7 @@ public final class MemberServer: Sendable {
     return MemberServer(
       opened, configuration, plane: plane, endpoint: endpoint, listeners,
       tasks: [
-        Task {
-          await founding?.run()
-          switchboard.isFounded.store(true, ordering: .releasing)
-        },
+        Task { await founding?.run() },
         search, upgrade, Task { await promotion.run() },
         Task { await switchboard.watch.run(on: switchboard) },
         Task { await switchboard.pulse.run(plane) },

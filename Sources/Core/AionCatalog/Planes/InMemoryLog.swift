@@ -19,15 +19,17 @@ public final class InMemoryLog: CommandProposer {
     _ snapshot: ClusterSnapshot = ClusterSnapshot(),
     clock: @escaping @Sendable () -> WallTime = { .epoch }
   ) {
-    state = Mutex(ClusterState(snapshot))
+    // No other release ever reads this log, so it needs no entry for its feature level.
+    var newest = ClusterState(snapshot)
+    newest.raiseFeatureLevel(to: .newest)
+    state = Mutex(newest)
     feed = ChangeFeed(after: snapshot.applied, limit: 65_536, size: Limits.metadataLength)
     self.clock = clock
   }
 
   public var now: WallTime { clock() }
 
-  /// Applies the batch at the next index, which a refused batch uses up, too. If the batch needs a
-  /// higher feature level, an entry of its own raises the level before.
+  /// Applies the batch at the next index, which a refused batch uses up, too.
   public func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     guard let fenced = try fence(batch) else { return try write(batch) }
     return try fenced.write(by: write)
@@ -37,12 +39,8 @@ public final class InMemoryLog: CommandProposer {
     try state.withLock { state throws(ClusterError) in
       var batch = batch
       if batch.concernsLosses(isInDoubt: { state.snapshot.mayHaveLostDecision(of: $0) }) {
-        batch = batch.hidingKeys(in: state.snapshot, mayRaiseLevel: true)
+        batch = batch.hidingKeys(in: state.snapshot)
         try batch.checkForLosses(in: state.snapshot)
-      }
-      let needed = batch.levels.needed
-      if needed > state.snapshot.featureLevel {
-        _ = apply(CommandBatch(.raiseFeatureLevel(to: needed)), to: &state)
       }
       return try apply(batch, to: &state).get()
     }

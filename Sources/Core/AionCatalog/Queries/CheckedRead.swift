@@ -28,6 +28,7 @@ package struct CheckedRead: StateQuery {
     /// What the commit must check. For the catalog, it is also the result of the read.
     package var condition: StateCondition?
     package var page: MetadataPage
+    /// The least feature level at which the commit would be applied.
     package let level: FeatureLevel
     /// One for each of `counted`.
     package var counts: [Int] = []
@@ -37,9 +38,6 @@ package struct CheckedRead: StateQuery {
   package static var mostSteps: Int { 2_048 }
 
   package init() {}
-
-  /// A member at a lower level may be of a release that has skipped a part of the question.
-  package var neededLevel: FeatureLevel { range == nil ? .checksConditions : .checksRanges }
 
   private var range: MetadataRange? { listing?.range ?? counted.first }
 
@@ -70,7 +68,8 @@ package struct CheckedRead: StateQuery {
     }
     let future = steps.isEmpty ? nil : try state.rehearsing(steps)
     var answer = Answer(
-      page: MetadataPage(entries: [], next: nil, index: state.applied), level: state.featureLevel)
+      page: MetadataPage(entries: [], next: nil, index: state.applied),
+      level: max(state.featureLevel, .floor))
     var query: MetadataQuery?
     switch subject?.fact {
     case nil, .range: break

@@ -8,7 +8,7 @@ extension ClusterSnapshot {
   func rehearsing(_ commands: [Command]) throws(ClusterError) -> ClusterSnapshot {
     var state = ClusterState(self)
     // As an embedded control plane does before the commit.
-    let level = max(.checksConditions, CommandBatch(commands).levels.needed)
+    let level = max(.floor, CommandBatch(commands).levels.needed)
     state.apply(CommandBatch(.raiseFeatureLevel(to: level)), at: applied.next)
     state.advance(to: applied.next.next)
     var hasSample = false

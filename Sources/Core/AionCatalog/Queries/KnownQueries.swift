@@ -15,7 +15,6 @@ package enum KnownQueries {
     SealQuery.self,
     KeptQuery.self,
     HostQuery.self,
-    CautionQuery.self,
     CheckedRead.self,
     MetadataUsageQuery.self,
     RangeQuery.self,

@@ -78,7 +78,7 @@ extension ClusterRecord {
 extension ClusterSnapshot {
   package var cluster: ClusterRecord { clusterRecords[.cluster]?.record ?? ClusterRecord() }
 
-  package var keepsCopies: Bool { featureLevel >= .keepsCopies }
+  var keepsCopies: Bool { featureLevel >= .keepsCopies }
 
   /// Whether maintenance is paused. Failover goes on meanwhile.
   public var isMaintenancePaused: Bool { cluster.isMaintenancePaused }

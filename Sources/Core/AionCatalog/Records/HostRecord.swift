@@ -38,7 +38,7 @@ package struct HostRecord: StateRecord {
   }
 }
 
-/// What a host declares about itself. One of release 0.3.0 declares nothing.
+/// What a host declares about itself. A basic one declares nothing.
 package struct HostTraits: Hashable, Sendable {
   package var hasInventory: Bool
   package var splits: Bool?

@@ -90,9 +90,6 @@ public struct ClusterSnapshot: Sendable {
   var shardRemovals: ShardRemovals?
   /// Likewise.
   var assignmentVersions: AssignmentVersions?
-  /// The last entry in which a command of feature level 2 has followed a rule of level 3. A client
-  /// that knows only level 2 would replay it with another result.
-  var lastLaterRule = LogIndex.zero
 
   /// The state of a new, empty cluster.
   public init() {}

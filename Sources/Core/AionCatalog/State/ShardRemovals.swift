@@ -25,8 +25,6 @@ struct ShardRemovals: Sendable {
 extension ClusterSnapshot {
   /// Whether a shard of the table was removed after a version. True, too, if that is not known.
   package func mayHaveLostShard(of table: TableKey, after version: CatalogVersion) -> Bool {
-    // Single shards are removed from level 1 on.
-    guard featureLevel >= 1 else { return false }
-    return (shardRemovals ?? ShardRemovals(after: catalogVersion)).mayInclude(table, after: version)
+    (shardRemovals ?? ShardRemovals(after: catalogVersion)).mayInclude(table, after: version)
   }
 }

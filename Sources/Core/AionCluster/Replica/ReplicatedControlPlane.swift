@@ -158,6 +158,7 @@ extension ReplicatedControlPlane {
 
   @inline(__always)
   private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    if isBelowFloor, batch.raisedLevel < .floor { try await reachFloor() }
     let logged = try claimingKey(of: drawingSessions(of: batch))
     if meetsGate(batch) { return try await proposeThroughGates(logged) }
     return try await proposeAsSupervisor(logged)
@@ -195,7 +196,7 @@ extension ReplicatedControlPlane {
   }
 
   package func meetsGate(_ batch: CommandBatch) -> Bool {
-    losses.isFor(batch) || needsVetting(batch) || mayRemovePassword(batch)
+    isBelowFloor || losses.isFor(batch) || needsVetting(batch) || mayRemovePassword(batch)
   }
 
   private func mayRemovePassword(_ batch: CommandBatch) -> Bool {

@@ -112,9 +112,8 @@ extension AdoptionPlanner {
     let shard = evidence.shard
     guard shard.kind == .granted else { return [] }
     let isRouted = evidence.leader?.node == shard.leader.node
-    let mayRoute = state.featureLevel >= .seesRollbacks
-    fates[shard.key] = evidence.goesOn && (isRouted || mayRoute) ? .goesOn : .stops
-    guard let (node, copy) = evidence.leader, !isRouted, mayRoute else { return [] }
+    fates[shard.key] = evidence.goesOn ? .goesOn : .stops
+    guard let (node, copy) = evidence.leader, !isRouted else { return [] }
     return [Command(.route(shard.key, to: node, copy.position.epoch))]
   }
 

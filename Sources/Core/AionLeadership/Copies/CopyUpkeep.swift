@@ -66,7 +66,7 @@ struct CopyUpkeep: Sendable {
   private mutating func noteLateCopies(
     _ copies: [HeldCopy], on node: NodeID, by process: Registration, in state: ClusterSnapshot
   ) {
-    guard state.featureLevel >= .seesRollbacks, !state.awaitsConfirmation else { return }
+    guard !state.awaitsConfirmation else { return }
     for copy in copies where copy.version < state.cluster.restored {
       guard let shard = state.hostedShard(copy.shard), shard.record.guards.foreignLease != nil,
         shard.replica(on: node) == nil, let table = state.table(copy.shard.table),

@@ -24,7 +24,7 @@ package struct Orphan: Hashable, Sendable {
 extension Elector {
   /// On the nodes that are live, by shard and node.
   package func orphans() -> [Orphan] {
-    guard state.keepsCopies, !state.awaitsConfirmation else { return [] }
+    guard !state.awaitsConfirmation else { return [] }
     return hosts.nodes.keys.flatMap { node in
       (listedCopies(on: node) ?? []).filter { state.standing(of: $0, on: node) == .orphan }.map {
         Orphan($0, on: node)
@@ -47,7 +47,7 @@ extension Elector {
   }
 
   mutating func upkeepCommands(at now: Instant) -> [Command] {
-    guard state.keepsCopies, upkeep.takeTurn(at: now) else { return [] }
+    guard upkeep.takeTurn(at: now) else { return [] }
     var actions =
       state.cluster.restored == .zero ? [] : hosts.nodes.keys.sorted().compactMap(newOrphanList)
     if upkeep.lastTableID > state.cluster.lastTableID {
@@ -61,10 +61,8 @@ extension Elector {
       upkeep.forgetPurges()
       actions.append(.forgetPurges(through: last))
     }
-    if state.featureLevel >= .seesRollbacks {
-      if let newTimeline { actions.append(.beginTimeline(newTimeline)) }
-      actions += takeStampsToLog(at: now).map { .noteStamps($0) }
-    }
+    if let newTimeline { actions.append(.beginTimeline(newTimeline)) }
+    actions += takeStampsToLog(at: now).map { .noteStamps($0) }
     return actions.map(Command.init)
   }
 

@@ -5,7 +5,7 @@ import AionModel
 extension Elector {
   func mark(for node: NodeID) -> ClusterMark {
     var mark = ClusterMark(cluster: tenure.cluster, longestLease: longestLease)
-    if state.featureLevel >= .seesRollbacks { mark.family = tenure.cluster.map(state.family) }
+    mark.family = tenure.cluster.map(state.family)
     guard let timeline = state.lastTimeline, let termStart = tenure.termStart else { return mark }
     // Not the newest index: a host syncs each new mark, and most entries do not concern it.
     var index = max(state.assignmentVersion(of: node), timeline.key)
@@ -27,7 +27,7 @@ extension Elector {
   /// hosts and without a family is of an earlier founding, and keeps the one that its id gives.
   package func founding(of catalog: ClusterSnapshot) -> [Command] {
     guard let termStart = tenure.termStart, let cluster = tenure.cluster,
-      let foundingNumber = tenure.foundingNumber, catalog.featureLevel >= .seesRollbacks,
+      let foundingNumber = tenure.foundingNumber,
       catalog.hostRecords.isEmpty, catalog.lastTimeline == nil, !catalog.applied.isOfRestoredLog
     else { return [] }
     let family = catalog.family(of: cluster).founded(with: foundingNumber)

@@ -37,7 +37,7 @@ package struct FormerLeaders: Sendable {
       }
       routes.append(Command(.route(key, to: leader.node, leader.epoch)))
     }
-    guard !routes.isEmpty, state.featureLevel >= .seesRollbacks else { return }
+    guard !routes.isEmpty else { return }
     // Only a withheld shard can be routed. The confirmation would begin with that step anyway.
     let first = state.cluster.restored == .zero ? [Command(.withhold(isBehindHosts: false))] : []
     routing = CommandBatch(first + routes.prefix(Limits.commandsPerBatch / 2))

@@ -101,25 +101,22 @@ package struct HostAdmission {
   }
 
   /// A catalog that is not the host's own must never give it assignments: they would overwrite its
-  /// copies, and a host of release 0.3.0 drops all others.
+  /// copies, and a basic host drops all others.
   private func belongs(as kinship: Kinship) -> Bool {
     guard kinship != .stranger else {
-      // An empty disk may change its cluster, but takes no node's place. Below feature level 3 it
-      // then keeps its old mark.
+      // An empty disk may change its cluster, but takes no node's place.
       let isEmpty = !request.bringsReplicas && request.known == .zero
-      return isRegistered || hasKnownDisk && !state.keepsCopies
-        || isEmpty && state.copyCount(on: request.node) == 0
+      return isRegistered || isEmpty && state.copyCount(on: request.node) == 0
     }
     let hasCopies =
       request.bringsReplicas
       || request.known > .zero && state.node(request.node) != nil && host == nil
-    return !hasCopies || hasKnownDisk || state.awaitsConfirmation
-      || state.keepsCopies && mark != nil
+    return !hasCopies || hasKnownDisk || state.awaitsConfirmation || mark != nil
   }
 
   /// Whether the catalog was restored from a backup without hosts, and so awaits no confirmation.
   private func isOlderThanFirstHost(as kinship: Kinship) -> Bool {
-    guard state.keepsCopies, state.applied.isOfRestoredLog, state.cluster.restored == .zero,
+    guard state.applied.isOfRestoredLog, state.cluster.restored == .zero,
       !state.awaitsConfirmation, highest > .zero || request.bringsReplicas && mark == nil
     else { return false }
     return kinship == .ancestor && !hasKnownDisk || kinship == .unknown && state.hostRecords.isEmpty
@@ -154,10 +151,7 @@ package struct HostAdmission {
 
   /// Nil if the catalog has noted the fork already, or an operator has decided against the node.
   private var alarm: Command? {
-    guard state.keepsCopies, !state.cluster.barredNodes.contains(request.node) else { return nil }
-    guard state.featureLevel >= .seesRollbacks else {
-      return state.cluster.isBehindHosts ? nil : Command(.withhold(isBehindHosts: true))
-    }
+    guard !state.cluster.barredNodes.contains(request.node) else { return nil }
     let noted = state.diskEvidence(of: request.node).fork
     let isKnown =
       state.cluster.isBehindHosts && noted >= state.cluster.restored
@@ -187,13 +181,11 @@ package struct HostAdmission {
 }
 
 extension HostRequest {
-  /// A command of feature level 3 makes clients of release 0.3.0 fetch the whole state, so an
-  /// ordinary restart has none.
+  /// The traits are logged only if they have changed, or if a former disk returns.
   package func introduction(in state: ClusterSnapshot) -> Command {
     var identity = identity
     let host = state.host(of: node)
-    if state.keepsCopies, host?.details.traits ?? HostTraits() != traits || host?.formerDisk == disk
-    {
+    if host?.details.traits ?? HostTraits() != traits || host?.formerDisk == disk {
       identity.traits = traits
     }
     return .registerHost(identity)

@@ -100,7 +100,7 @@ extension ShardJudgement {
     var found = replicaFindings
     found.needsForce = !shard.isMajority {
       shard.present.contains($0) && loss(of: $0) ?? .doubtful == .doubtful
-        || state.keepsCopies && hasRowsElsewhere($0.node)
+        || hasRowsElsewhere($0.node)
     }
     // Such a seal ends without a majority.
     if case .sealed(_, let rule) = shard.record.stage, rule != .majority {
@@ -146,7 +146,7 @@ extension ShardJudgement {
     if let present, loss(of: present) != nil, let last = tracked[node] {
       return ShardCondition(
         .lostDisk, "\(node) does not count: \(last.report.problem ?? "")", for: now - last.since,
-        advice: state.keepsCopies ? "wait: it is filled again" : "aionctl upgrade --apply")
+        advice: "wait: it is filled again")
     }
     guard present?.placing == state.host(of: node)?.diskSince else {
       return ShardCondition(

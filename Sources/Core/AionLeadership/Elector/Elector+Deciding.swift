@@ -10,8 +10,6 @@ extension Elector {
     if now >= stops.nextReview {
       commands = reviewStops(at: now) + upkeepCommands(at: now)
       checkUpIfDue(at: now)
-      // Clients of earlier releases can skip these, unless they share an entry with steps.
-      if CommandBatch(commands).levels.known >= .seesRollbacks { return CommandBatch(commands) }
     }
     let admitted = window.advance(to: now, limit: rules.handOverTimeout) { [state] in
       state.leadershipRecords[$0]?.record.isWithoutGrant == true

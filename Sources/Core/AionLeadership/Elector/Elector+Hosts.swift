@@ -80,7 +80,7 @@ extension Elector {
     else { return AnswerDraft(answer) }
     answer.version = state.applied
     answer.since = process.known < tracked.floor ? nil : process.known
-    if state.keepsCopies { answer.mark = mark(for: request.node) }
+    answer.mark = mark(for: request.node)
     if state.cluster.restored > .zero { answer.stops = [] }
     let stored = process.traits.hasInventory ? process.stored ?? [] : []
     guard answer.since != nil else {

@@ -19,7 +19,7 @@ extension Elector {
       let revision = tracked.stage.revision
       precondition(revision <= state.applied, "revision \(revision) passed \(state.applied)")
     }
-    // A host of release 0.3.0 deletes the copies that a complete answer omits.
+    // A basic host deletes the copies that a complete answer omits.
     let sent = backlog.index?.byNode.mapValues { Set($0.keys) } ?? [:]
     precondition(sent == placed, "the nodes are sent \(sent), and have \(placed)")
     let stopping = state.stoppingNodes()

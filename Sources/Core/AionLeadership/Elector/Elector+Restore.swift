@@ -34,66 +34,9 @@ package struct RestoreSurvey: Sendable {
 
 extension Elector {
   package func restoreSurvey(_ scope: RestoreSurvey.Scope) -> RestoreSurvey {
-    var survey = state.keepsCopies ? AdoptionPlanner(self, scope).survey() : surveyWithoutAdoption()
+    var survey = AdoptionPlanner(self, scope).survey()
     survey.markedDown = survey.missing.filter { state.node($0)?.isHeldDown == true }
     return survey
-  }
-
-  /// Below feature level 3, which has no commands for adopting.
-  private func surveyWithoutAdoption() -> RestoreSurvey {
-    var survey = RestoreSurvey()
-    var copies: [ShardKey: [(node: NodeID, copy: HeldCopy)]] = [:]
-    for (node, _) in state.hostRecords.elements {
-      guard let stored = listedCopies(on: node) else {
-        survey.missing.append(node)
-        continue
-      }
-      for copy in stored where copy.position > .zero {
-        copies[copy.shard, default: []].append((node, copy))
-      }
-    }
-    var future = ClusterState(state)
-    var splits = [Command]()
-    for (key, held) in copies.sorted(by: { $0.key < $1.key }) where state.shard(key) == nil {
-      let start = held.max { $0.copy.position < $1.copy.position }?.copy.start ?? []
-      guard let split = future.snapshot.split(making: key, at: start),
-        case .success = future.apply(CommandBatch(split), at: future.snapshot.applied.next)
-      else {
-        survey.unknown.append(key)
-        continue
-      }
-      splits.append(split)
-      survey.differences.append(.split(key, at: start))
-    }
-    guard splits.isEmpty else {
-      // The steps must name the revisions that the new shards will have.
-      survey.batches = [CommandBatch(splits)]
-      return survey
-    }
-    var steps: [Command] = []
-    for table in state.tables() where table.leadership == .granted {
-      for (key, _) in state.run(of: table.key) {
-        guard let shard = state.hostedShard(key), case let held = copies[key] ?? [] else {
-          continue
-        }
-        let step = ShardStep(
-          .recover(holders: held.map(\.node)), of: key, at: shard.record.revision)
-        steps.append(.advanceShard(step))
-        if let found = shard.difference(from: held) { survey.differences.append(found) }
-      }
-    }
-    survey.batches = steps.inBatches + [CommandBatch(.confirmRestore)]
-    return survey
-  }
-}
-
-extension ClusterSnapshot {
-  /// The split whose new shard has this key and start.
-  fileprivate func split(making key: ShardKey, at start: [UInt8]) -> Command? {
-    guard let table = table(key.table), table.ranges.count == key.shard.rawValue,
-      let range = table.ranges.first(where: { $0.contains(start, by: .key) })
-    else { return nil }
-    return .splitShard(ShardKey(table: key.table, shard: range.shard), at: start)
   }
 }
 

@@ -162,7 +162,7 @@ extension HostTable {
     return contact
   }
 
-  /// A host of release 0.3.0 lists its copies once in a round, and goes on creating those that the
+  /// A basic host lists its copies once in a round, and goes on creating those that the
   /// old group has assigned. Its report about such a copy begins another round, once.
   private mutating func askForNewList(
     ifOutdatedBy request: HostRequest, of process: inout TrackedNode.Process,
@@ -181,7 +181,7 @@ extension HostTable {
     woken.insert(request.node)
   }
 
-  /// A host of release 0.3.0 keeps only the copies that get an assignment. It may have created some
+  /// A basic host keeps only the copies that get an assignment. It may have created some
   /// while the restore waited for an operator, so it lists them again after the confirmation.
   private mutating func askForFinalLists(in state: ClusterSnapshot) {
     let asked = nodes.keys.filter(state.needsList)

@@ -73,13 +73,13 @@ extension ShardJudgement {
   /// The target of a failed hand-over, or a voter that has given less trouble than the furthest
   /// one. The furthest then only feeds it.
   func betterLeader(than furthest: NodeID) -> NodeID? {
-    if state.keepsCopies, let target = tracked.intendedLeader, target == favourite,
+    if let target = tracked.intendedLeader, target == favourite,
       target != furthest,
       history?.failures[furthest] == nil, willingVoters.contains(where: { $0.node == target })
     {
       return target
     }
-    guard state.keepsCopies, furthest != favourite, facts(about: furthest).isUnstable else {
+    guard furthest != favourite, facts(about: furthest).isUnstable else {
       return nil
     }
     return preferred(among: willingVoters).first { doubt(of: $0) < doubt(of: furthest) }
@@ -87,7 +87,7 @@ extension ShardJudgement {
 
   /// All replicas that are far enough decline. One of them gets the shard, to pass it on.
   func feeding(from replicas: [ShardReplica], alone: Bool) -> ShardStep.Action? {
-    guard state.keepsCopies, !replicas.contains(where: { isWilling($0.node) }),
+    guard !replicas.contains(where: { isWilling($0.node) }),
       let source = replicas.first(where: {
         shard.present.contains($0) && reporter(on: $0.node) != nil
       }),

@@ -132,7 +132,7 @@ extension ShardJudgement {
   /// Waiting for those would stop the shard for good.
   private func mayPassOnEntries(_ voter: ShardReplica) -> Bool {
     guard let position = position(of: voter), shard.present.contains(voter),
-      reporter(on: voter.node) != nil, state.keepsCopies || isWilling(voter.node),
+      reporter(on: voter.node) != nil,
       voter != leader || tracked.wishedLeader == nil
     else { return false }
     return history?.failures[voter.node].map { position.epoch > $0.grant } ?? true

@@ -81,9 +81,8 @@ extension ShardJudgement {
       let step = ShardStep.Action.elected(node, voters: voters, term: election.term)
       return state.allows(step, of: shard) ? .step(step) : .wait(.validElection(node))
     }
-    if !state.keepsCopies, !shard.unwantedLearners.isEmpty { checkUpLater() }
     // The leader knows the wish, and has not promoted them.
-    if state.keepsCopies, !shard.unwantedLearners.isEmpty,
+    if !shard.unwantedLearners.isEmpty,
       report(of: leader)?.election?.term == shard.record.term
     {
       return .step(.dropLearners)

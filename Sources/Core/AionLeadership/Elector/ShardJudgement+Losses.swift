@@ -19,7 +19,6 @@ extension ShardJudgement {
   /// The next step for the copies that are lost. Their hosts report no position, so safety does not
   /// wait for it.
   var repair: ShardStep.Action? {
-    guard state.keepsCopies else { return nil }
     for replica in shard.present {
       let isSuspect = shard.suspects.contains(replica)
       switch loss(of: replica) {

@@ -140,7 +140,7 @@ extension ShardJudgement {
   var voterToRebuild: NodeID? {
     guard rules.rebuildsFailedCopies, shard.kind == .granted, !shard.record.isBusy,
       shard.suspects.isEmpty,
-      !problems.isEmpty, state.keepsCopies, !state.isMaintenancePaused, stall == nil
+      !problems.isEmpty, !state.isMaintenancePaused, stall == nil
     else { return nil }
     return sickReplicas.first { sick in
       sick.kind == .failed && hasLasted(sick.standstill, rules.replaceFailedAfter)

@@ -17,7 +17,7 @@ package struct HostCore: Sendable {
   /// The version of the assignments; zero before the first ones.
   package private(set) var version = LogIndex.zero
   package private(set) var awaitsConfirmation = false
-  /// Whether no copy is created behind the list for a restore. A host of release 0.3.0 lacks this
+  /// Whether no copy is created behind the list for a restore. A basic host lacks this
   /// rule, so the simulator turns it off for those.
   package var keepsItsListTrue = true
   /// As in `ShardHost.Configuration`.

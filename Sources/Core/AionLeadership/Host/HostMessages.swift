@@ -23,13 +23,13 @@ package struct HostRequest: Hashable, Sendable {
   package var activities: [ShardKey: ShardActivity] = [:]
   /// The copies without an assignment; all copies while a restore is not confirmed.
   package var stored: [HeldCopy]?
-  /// Nil from a host of release 0.3.0.
+  /// Nil from a basic host.
   package var inventory: InventorySummary?
   /// Whether the engine can split a shard; nil if the host does not say.
   package var splits: Bool?
   /// As in `ShardEngine`.
   package var keepsLocalCopies = true
-  /// Nil from a host of release 0.3.0.
+  /// Nil from a basic host.
   package var space: DiskSpace?
   /// Of the shards that it leads: those that have changed by an eighth, or all if they are wanted.
   package var sizes: [ShardKey: ByteCount] = [:]

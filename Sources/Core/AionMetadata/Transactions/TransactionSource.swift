@@ -79,9 +79,8 @@ final class TransactionSource: @unchecked Sendable {
       read.pin = ticket?.pin(at: read.checkedAt)
     }
     let answer = try await answer(to: read, by: client)
-    guard answer.level >= read.neededLevel else {
-      throw .needsFeatureLevel(read.neededLevel, current: answer.level)
-    }
+    // A member from before the floor skips parts of the question, and so answers wrongly.
+    guard answer.level >= .floor else { throw .needsFeatureLevel(.floor, current: answer.level) }
     return answer
   }
 

@@ -12,6 +12,9 @@ public struct FeatureLevel: Identity {
 
   /// The level that every release knows. Every log begins with it.
   public static let first: FeatureLevel = 0
+  /// The level of release 0.7.0, the oldest that runs beside this one. Lower levels occur only in
+  /// stored data: a control plane raises them before it takes a write.
+  package static let floor: FeatureLevel = 6
   /// The highest level that this release knows.
   public static let newest: FeatureLevel = 7
 

@@ -84,7 +84,7 @@ extension Node {
   }
 
   func timing(for body: Envelope.Body) -> Timing? {
-    guard case .raft(let message) = body, options.knownLevel >= .seesRollbacks else { return nil }
+    guard case .raft(let message) = body else { return nil }
     if case .heartbeat = message.body { return Timing(tick: delays.now, delay: delays.quorum) }
     if message.isGrantedVote { return Timing(tick: 0, delay: expectedDelay) }
     guard case .heartbeatReply = message.body, let tick = delays.leadersTick else { return nil }

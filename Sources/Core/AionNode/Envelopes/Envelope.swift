@@ -19,7 +19,7 @@ public struct Envelope: Hashable, Sendable {
   /// The highest feature level that the sender knows.
   public var knownLevel: FeatureLevel
   public var body: Body
-  /// Only with a heartbeat, its reply or a granted vote, since release 0.5.0.
+  /// Only with a heartbeat, its reply or a granted vote.
   package var timing: Timing?
 
   public init(

@@ -36,12 +36,12 @@ extension Node {
     guard raft.roleName == .leader else { throw notLeader }
     guard raft.isReadyForConfigurationChange, pendingMembership == nil, applied >= registrationIndex
     else { throw .membershipRefused(.changeInProgress) }
-    let level = max(machine.featureLevel, proposedLevel)
+    let level = max(machine.featureLevel, proposedLevel, .floor)
     guard newcomer.knownLevel >= level else {
       throw .other(
         sqlState: "0A000",  // feature_not_supported
         message:
-          "\(newcomer.name) knows feature level \(newcomer.knownLevel) only, the group is at "
+          "\(newcomer.name) knows feature level \(newcomer.knownLevel) only, the group needs "
           + "\(level); install the release that the members run")
     }
     if let namesake = raft.membership.members.first(where: { knownName(of: $0) == newcomer.name }) {

@@ -43,8 +43,9 @@ extension Node {
     guard levels.needed <= current else {
       throw .needsFeatureLevel(levels.needed, current: current)
     }
-    // Every member knows the levels up to the current one.
-    guard levels.known > current else { return }
+    // Every member knows the current level. It knows the floor, too, or no other would let it in.
+    // So an old group reaches the floor although a member is dead.
+    guard levels.known > max(current, .floor) else { return }
     guard raft.isReadyForConfigurationChange, applied >= registrationIndex else {
       throw .membershipRefused(.changeInProgress)
     }

@@ -100,10 +100,8 @@ extension Node {
       guard let place = outgoing.firstIndex(where: { $0.follower == follower }) else { continue }
       let interval = options.raft.heartbeatTicks * 3
       let doublings = min(snapshotTimeouts[follower] ?? 0, Self.mostDoublings)
-      let level = knownLevels.level(of: follower, within: .max) ?? .first
       switch outgoing[place].tick(
-        interval: interval, timeout: raft.stretched(options.snapshotTimeout) << doublings,
-        answersProbes: level >= .seesRollbacks)
+        interval: interval, timeout: raft.stretched(options.snapshotTimeout) << doublings)
       {
       case .nothing: break
       case .offer(let probe):

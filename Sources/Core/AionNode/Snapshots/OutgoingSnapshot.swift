@@ -39,13 +39,12 @@ struct OutgoingSnapshot<File: LogFile> {
   /// - Parameters:
   ///   - interval: Ticks without progress after which the follower is asked again.
   ///   - timeout: Ticks without an answer after which the follower counts as unreachable.
-  ///   - answersProbes: False for a release before 0.5.0. Only its progress counts as an answer.
-  mutating func tick(interval: Int, timeout: Int, answersProbes: Bool) -> Due {
+  mutating func tick(interval: Int, timeout: Int) -> Due {
     standstill += 1
     silence += 1
-    if (answersProbes ? silence : standstill) >= timeout { return .end }
+    if silence >= timeout { return .end }
     guard standstill.isMultiple(of: interval) else { return .nothing }
-    guard answersProbes, let sent, sent > acknowledged else { return .offer(probe: nil) }
+    guard let sent, sent > acknowledged else { return .offer(probe: nil) }
     var probe = SnapshotChunk(file: offer.file, offset: sent, bytes: [], checksum: checksum(of: []))
     probe.probe = rewinds
     return .offer(probe: probe)

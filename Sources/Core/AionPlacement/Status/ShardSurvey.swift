@@ -26,7 +26,7 @@ package struct ShardSurvey {
   static let pauseNotice =
     "maintenance is paused, and only failover goes on; run aionctl maintenance resume"
 
-  package static let restoreNotice =
+  private static let restoreNotice =
     "the restore is not confirmed, so no shard is granted; run aionctl shards confirm"
 
   static func policyNotice(about table: TableKey) -> Remedy {

@@ -48,17 +48,6 @@ extension Supervisor {
       return answer(id, .success(.restore(report)))
     }
     guard restore.confirms else { return answer(id, .success(.restore(survey.report))) }
-    // In each round: a node that has restarted since the first may have the newest copy.
-    // From feature level 3 on, only the shards that need such a node wait for it.
-    guard
-      restore.scope == .forced || state.keepsCopies
-        || survey.missing.isEmpty && survey.unknown.isEmpty
-    else {
-      let refusal = Refusals.invalidArgument(
-        "the restore is not confirmed: \(survey.missing.count) nodes are missing, and "
-          + "\(survey.unknown.count) unknown shards would be dropped; see aionctl shards confirm")
-      return answer(id, .failure(refusal))
-    }
     restore.report = restore.report ?? survey.report
     restore.batches = survey.batches[...]
     advanceRestore(id, restore)

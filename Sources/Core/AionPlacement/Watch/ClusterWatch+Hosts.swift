@@ -6,14 +6,11 @@ extension ClusterWatch {
 
   /// As `respond(to:arrival:in:)` for a heartbeat.
   ///
-  /// - Throws: As `HostAdmission.check`; `Refusals.needsFeatureLevel`.
+  /// - Throws: As `HostAdmission.check`.
   mutating func respond(
     to request: HostRequest, arrival: Supervisor.Arrival,
     in state: ClusterSnapshot, now: Instant
   ) throws(ClusterError) -> Response {
-    guard state.featureLevel >= HostRecord.kind.level else {
-      throw .needsFeatureLevel(HostRecord.kind.level, current: state.featureLevel)
-    }
     if let first = try HostAdmission(of: request, to: state, by: elector).check() {
       return .propose([first])
     }
@@ -36,7 +33,7 @@ extension ClusterWatch {
         return .answer(answer)
       }
       guard state.hostProcess(of: request.node) == registration,
-        !state.keepsCopies || state.host(of: request.node)?.details.traits == request.traits
+        state.host(of: request.node)?.details.traits == request.traits
       else {
         return .propose(introduction)
       }

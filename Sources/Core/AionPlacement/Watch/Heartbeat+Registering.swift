@@ -10,7 +10,6 @@ extension Heartbeat {
     let stored = state.attributes(of: node)
     let known = state.node(node)?.registration?.agent ?? state.host(of: node)?.agent
     guard known != agent, !attributes.allSatisfy(stored.contains),
-      state.featureLevel >= NodeAttributes.kind.level,
       // A refusal would keep the node from its shards.
       Set((stored + attributes).map(\.key)).count <= Limits.attributes,
       (try? attributes.check()) != nil

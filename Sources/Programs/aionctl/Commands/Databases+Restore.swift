@@ -137,11 +137,7 @@ extension Databases {
           name, from: backup, options, afterEachEntry: afterEachEntry)
       }
       let state = try await plane.snapshot()
-      let plan = try DatabaseRestoration(of: name, from: backup, into: state, options)
-      if let needed = plan.batches.map(\.levels.needed).max(), needed > state.featureLevel {
-        throw .needsFeatureLevel(needed, current: state.featureLevel)
-      }
-      return plan
+      return try DatabaseRestoration(of: name, from: backup, into: state, options)
     }
   }
 }

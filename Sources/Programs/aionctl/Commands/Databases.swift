@@ -58,9 +58,9 @@ struct Databases: AsyncParsableCommand {
       commandName: "drop",
       abstract: "Drop a database with its tables, shards and metadata.",
       discussion: """
-        Asks first if the database is not empty and the command was typed at a terminal. From \
-        feature level 2 on, an undecided transaction forbids it. From level 3 on, the database is \
-        kept for nodes.keep_dropped, and aionctl databases undrop brings it back.
+        Asks first if the database is not empty and the command was typed at a terminal. An \
+        undecided transaction forbids it. The database is kept for nodes.keep_dropped, and aionctl \
+        databases undrop brings it back.
         """)
 
     @Argument(help: "Its name.") var name: String
@@ -77,12 +77,12 @@ struct Databases: AsyncParsableCommand {
           try Question.confirmDrop(
             of: "database \(name.shown) with \(contents.joined(separator: ", "))")
         }
-        if !purge, try await plane.supports(.keepsCopies) {
+        if !purge {
           try await plane.propose(approving: .dropKeeping(.database(id)), isConfirmed: yes)
           return
         }
         try await plane.approve(.dropDatabase(id))
-        try await plane.propose(.dropIdleDatabase(id), orBelowItsLevel: .dropDatabase(id))
+        try await plane.dropIdleDatabase(id)
       }
     }
 
@@ -90,7 +90,6 @@ struct Databases: AsyncParsableCommand {
     {
       let shards = try await plane.shards(in: id).count
       var contents = shards == 0 ? [] : [counted(shards, "shard")]
-      guard try await plane.supports(TableDescriptor.kind.level) else { return contents }
       let tables = try await plane.answer(to: TableListing(database: id)).count
       if tables > 0 { contents.insert(counted(tables, "table"), at: 0) }
       let metadata = try await plane.metadata(prefix: [], in: id, limit: 1).entries

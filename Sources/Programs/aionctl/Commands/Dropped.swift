@@ -119,7 +119,7 @@ extension RemoteControlPlane {
   /// The refusal of a table that does not exist, with the way back if it was dropped and is kept.
   func unknown(_ table: TableName, as name: String) async -> ClusterError {
     let refusal = Refusals.unknownTable(name)
-    guard (try? await supports(.keepsCopies)) == true, let key = try? await kept(table).table,
+    guard let key = try? await kept(table).table,
       (try? await ask(KeptQuery()).contains { $0.table?.key == key }) == true
     else { return refusal }
     return refusal.adding("It was dropped, and aionctl tables undrop \(key) brings it back")

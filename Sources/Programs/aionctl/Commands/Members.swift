@@ -15,7 +15,7 @@ struct Members: AsyncParsableCommand {
     var sheet = Sheet("replica", "name", "address", "votes", "leads", "matched", "state")
     for member in status.members {
       let isUp =
-        status.tellsWhoIsUp ? member.knownLevel != nil : answering?.contains(member.peer.replica)
+        status.role == .leader ? member.knownLevel != nil : answering?.contains(member.peer.replica)
       sheet.add(
         .number(member.peer.replica.rawValue), .text(member.peer.name),
         .text(member.peer.address), .flag(member.votes),
@@ -40,7 +40,7 @@ struct Members: AsyncParsableCommand {
     func run() async throws {
       try await connection.show { plane in
         let status = try await plane.leadersStatus()
-        guard !status.tellsWhoIsUp, !plane.isRelayed else { return Members.sheet(of: status) }
+        guard status.role != .leader, !plane.isRelayed else { return Members.sheet(of: status) }
         let addresses = status.members.compactMap { Address($0.peer.address) }
         let answers = await plane.statuses(at: addresses).compactMap { try? $0.get() }
         return Members.sheet(
@@ -67,7 +67,6 @@ struct Members: AsyncParsableCommand {
     func run() async throws {
       let peer = PeerIdentity(replica: ReplicaID(member), name: name, address: "\(address)")
       try await connection.manage { plane in
-        // Leaders of earlier releases take any name.
         try NameRule.node.check(name)
         try NameRule.endpoint.check(peer.address)
         return Members.sheet(of: try await plane.manage(.add(peer)))
@@ -131,13 +130,6 @@ struct Members: AsyncParsableCommand {
   }
 }
 
-extension ServiceStatus {
-  /// Whether this is a leader that reports whom it hears. Release 0.1.0 does not.
-  fileprivate var tellsWhoIsUp: Bool {
-    role == .leader && members.contains { $0.knownLevel != nil }
-  }
-}
-
 extension RemoteControlPlane {
   /// The member that an argument names. A number is always an id: if it could be a name too, a
   /// repeated removal would remove a second member.
@@ -154,8 +146,8 @@ extension RemoteControlPlane {
         + "\"\(argument)\"; there are \(list)".shown)
   }
 
-  /// The status of the leader after a transfer. A former leader of release 0.1.0 answers when it
-  /// has stepped down, which may be before the next one is elected.
+  /// The status of the leader after a transfer. The former leader may answer before it has heard
+  /// of the next one.
   ///
   /// - Returns: That of another member if the leader is known but not reached; nil, and says so, if
   ///   no leader is known before the time for a call is over.

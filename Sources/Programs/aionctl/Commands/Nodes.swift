@@ -29,7 +29,7 @@ struct Nodes: AsyncParsableCommand {
         ATTRIBUTES are those in the catalog; the setting node_attributes may add others.
 
         HOST appears if a node runs one: inventory, or basic for a host that cannot tell a lost \
-        copy from an empty one, as in release 0.3.0.
+        copy from an empty one.
 
         CAPACITY, FREE and PERCENT (used) appear if a host reports its disk. SIZE is that of the \
         node's replicas, as far as their engines report sizes.
@@ -60,21 +60,17 @@ struct Nodes: AsyncParsableCommand {
       sheet.add(
         column: "left", drains.map { $0.map { .number(UInt64($0.replicasLeft)) } ?? .none })
       sheet.add(column: "obstacle", drains.map { Sheet.Cell($0?.obstacle) })
-      // Below that level there are none, and an earlier release would send its complete state.
-      let hasAttributes = status.map { $0.featureLevel >= NodeAttributes.kind.level } ?? true
-      let records = hasAttributes ? try await plane.ask(AttributeQuery(of: nil)) : []
+      let records = try await plane.ask(AttributeQuery(of: nil))
       let attributes = Dictionary(records.map { ($0.key, $0.attributes) }) { $1 }
       sheet.add(
         column: "attributes", nodes.map { .list((attributes[$0.id] ?? []).map(\.description)) })
-      let hosts =
-        status?.featureLevel ?? .first >= .keepsCopies ? try await plane.ask(HostQuery()) : []
+      let hosts = try await plane.ask(HostQuery())
       let kinds = Dictionary(
         hosts.map { ($0.key, $0.details.traits.hasInventory ? "inventory" : "basic") }
       ) { $1 }
       if !hosts.isEmpty { sheet.add(column: "host", nodes.map { Sheet.Cell(kinds[$0.id]) }) }
       if status != nil, !reading.local { sheet.add(await plane.space(), of: nodes.map(\.id)) }
-      let counts =
-        hasAttributes ? NodeListing.counts(in: try await plane.answer(to: NodeListing())) : [:]
+      let counts = NodeListing.counts(in: try await plane.answer(to: NodeListing()))
       let own = nodes.map { counts[$0.id.name] }
       sheet.add(column: "replicas", own.map { $0.map { .number($0.replicas) } ?? .none })
       sheet.add(column: "leaders", own.map { $0.map { .number($0.leaders) } ?? .none })

@@ -53,7 +53,7 @@ struct Roles: AsyncParsableCommand {
         if !yes, Question.isPossible, let role = try await plane.role(named: name) {
           try Question.confirmDrop(of: role.title)
         }
-        try await plane.propose(.dropUnusedRole(name: name), orBelowItsLevel: .dropRole(name: name))
+        _ = try await plane.propose(.dropUnusedRole(name: name))
       }
     }
   }

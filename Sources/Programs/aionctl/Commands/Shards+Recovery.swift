@@ -91,14 +91,7 @@ extension Shards {
       }
       var risks = Review()
       for batch in Self.forcing(named).inBatches {
-        let own = try await plane.review(batch.commands) { state }
-        guard own.hasReports else {
-          // The catalog alone cannot show that a shard is safe.
-          risks.endangered = named.filter {
-            isSingle || state.isSealed($0) || state.lacksQuorum($0)
-          }
-          return (risks.endangered, risks)
-        }
+        let own = try await plane.review(batch.commands)
         risks.findings += own.findings
         risks.endangered += own.endangered
       }
@@ -151,16 +144,16 @@ extension Shards {
     func run() async throws {
       try await connection.show { plane in
         if force { try Question.warn(of: await costOfForce(on: plane), asks: !yes) }
-        let answer = try await plane.askLeader(
+        let report = try await plane.askLeader(
           apply ? RestoreRequest.confirm(force: force) : .survey)
-        var lines = answer.lines
-        if let report = answer.comparison, connection.printing.format == .table, !shards,
+        var lines = report.lines
+        if connection.printing.format == .table, !shards,
           StandardOutput.width != nil
         {
           lines = report.summary(naming: await TableNames(on: plane).all)
         }
         var sheet = Sheet(columns: ["finding"], rows: lines.map { [.text($0)] })
-        if let report = answer.comparison, connection.printing.format != .table {
+        if connection.printing.format != .table {
           report.addFacts(to: &sheet)
         }
         return sheet
@@ -169,9 +162,7 @@ extension Shards {
 
     private func costOfForce(on plane: RemoteControlPlane) async throws(ClusterError) -> [String] {
       do {
-        guard let report = try await plane.askLeader(RestoreRequest.survey).comparison else {
-          return []
-        }
+        let report = try await plane.askLeader(RestoreRequest.survey)
         let lines = report.findings.filter(\.isCostOfForce).map(\.line)
         return lines + (lines.isEmpty || report.omitted == 0 ? [] : ["and there may be more"])
       } catch Refusals.behindHosts {
@@ -239,10 +230,8 @@ extension Nodes {
 }
 
 extension RemoteControlPlane {
-  /// Recorded also below feature level 2.
   func leadership(of table: TableKey) async throws(ClusterError) -> LeadershipKind {
-    guard try await supports(TableDescriptor.kind.level) else { return .recorded }
-    return try await self.table(table)?.leadership ?? .recorded
+    try await self.table(table)?.leadership ?? .recorded
   }
 }
 

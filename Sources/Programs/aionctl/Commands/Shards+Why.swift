@@ -65,7 +65,7 @@ extension Shards {
       }
     }
 
-    /// None if the shard is gone, or if the leader runs an earlier release.
+    /// None if the shard is gone.
     ///
     /// - Parameter known: The shard's key in its last change.
     private func reasons(of known: ShardKey?, on plane: RemoteControlPlane) async -> [String] {

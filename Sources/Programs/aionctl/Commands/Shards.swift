@@ -91,8 +91,7 @@ struct Shards: AsyncParsableCommand {
         }
         try await plane.approve(.updatePlacement(key, to: placements), isConfirmed: yes)
         let (nodes, before) = (try await plane.nodes(), try await plane.shards(of: key.table))
-        if try await plane.supports(TableDescriptor.kind.level),
-          try await plane.table(key.table) != nil,
+        if try await plane.table(key.table) != nil,
           before.contains(where: { $0.key == key })
         {
           try await plane.updatePlacement(of: key, to: placements)

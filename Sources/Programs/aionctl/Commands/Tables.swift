@@ -130,7 +130,7 @@ struct Tables: AsyncParsableCommand {
       abstract: "Give a name to shards that exist; no key moves.",
       discussion: """
         The table keeps its rule, the hash modulo the number of shards. That number cannot change \
-        any more, and no shard can be split. Clients of earlier releases still see it.
+        any more, and no shard can be split.
         """)
 
     @Argument(help: "Its name: database.name or database.schema.name.") var table: TableName
@@ -232,7 +232,7 @@ struct Tables: AsyncParsableCommand {
       try await connection.run { plane in
         let table = try await plane.record(of: table)
         let count = try await plane.shards(of: table.key).count
-        let keeps = purge ? false : try await plane.supports(.keepsCopies)
+        let keeps = !purge
         let database = try await plane.database(table.key.database)?.name ?? ""
         let name = "\(database).\(table.qualifiedName)".shown
         let subject = "table \(name) with \(counted(count, "shard"))"

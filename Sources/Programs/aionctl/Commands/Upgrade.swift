@@ -24,7 +24,7 @@ struct Upgrade: AsyncParsableCommand {
       if apply {
         // A group in which no member runs this release yet goes as far as its own release can.
         let known = try await plane.leadersStatus().members.compactMap(\.knownLevel).max()
-        let level = known.flatMap { $0 > .first ? min($0, .newest) : nil } ?? .newest
+        let level = min(known ?? .newest, .newest)
         _ = try await plane.propose(.raiseFeatureLevel(to: level))
       }
       return Self.sheet(of: try await plane.leadersStatus())
@@ -33,7 +33,7 @@ struct Upgrade: AsyncParsableCommand {
 
   static func sheet(of status: ServiceStatus) -> Sheet {
     var sheet = Sheet("level", "state", "brings", "not ready")
-    for number in 1...FeatureLevel.newest.rawValue {
+    for number in FeatureLevel.floor.rawValue...FeatureLevel.newest.rawValue {
       let level = FeatureLevel(number)
       let isInUse = level <= status.featureLevel
       let unready = status.members.filter { $0.knownLevel.map { $0 < level } ?? true }
@@ -47,15 +47,6 @@ struct Upgrade: AsyncParsableCommand {
 }
 
 extension RemoteControlPlane {
-  /// Whether the group has reached a feature level.
-  func supports(_ level: FeatureLevel) async throws(ClusterError) -> Bool {
-    try await status().featureLevel >= level
-  }
-
-  func propose(_ command: Command, orBelowItsLevel former: Command) async throws(ClusterError) {
-    _ = try await propose(try await supports(command.levels.needed) ? command : former)
-  }
-
   /// The leader's status, because only the leader has heard from every member. Without a leader,
   /// the status of the member that answers.
   func leadersStatus() async throws(ClusterError) -> ServiceStatus {

@@ -5,10 +5,8 @@ extension ShardHealth {
   /// Whether some shard takes no writes.
   var hasUnavailableShards: Bool { withoutLeader > 0 || withoutQuorum > 0 }
 
-  /// The shards may serve meanwhile, but none can fail over. Release 0.5.0 says so only in words.
-  var grantsNothing: Bool {
-    catalog.map { $0 != .current } ?? warnings.contains(ShardSurvey.restoreNotice)
-  }
+  /// The shards may serve meanwhile, but none can fail over.
+  var grantsNothing: Bool { catalog ?? .current != .current }
 
   /// Whether a granted shard has taken no writes for longer than a failover takes.
   var hasLastingOutage: Bool { conditions?.longestGrantedOutageSeconds ?? 0 >= 15 }

@@ -21,7 +21,7 @@ extension Sheet {
 
 extension RemoteControlPlane {
   func seals() async throws(ClusterError) -> [ShardLeadership] {
-    try await supports(ShardLeadership.kind.level) ? try await ask(SealQuery()) : []
+    try await ask(SealQuery())
   }
 
   /// Reads tables or shards, and the seals of the same state.

@@ -110,7 +110,7 @@ extension Form<RestoreRequest.Answer> {
   fileprivate static let restore = shape("Restore") {
     Property(
       maybe: "stage", .choice([RestoreComparison.Stage.notRestored, .unconfirmed, .confirmed])
-    ) { $0.comparison?.stage }
+    ) { $0.stage }
     Property("findings", .list(of: .text), "For people.") { $0.lines }
   }
 }

@@ -136,7 +136,7 @@ extension Call {
     let commands = batch.commands.filter(\.needsReview)
     guard !commands.isEmpty else { return [] }
     let review = try? await withTaskExecutorPreference(BulkExecutor.shared) {
-      try await self.review(commands, settings: source.settings) { try await state() }
+      try await self.review(commands)
     }
     // Without a leader, the write itself says so.
     return review?.warnings ?? ["the commands were not reviewed: no leader answered in time"]

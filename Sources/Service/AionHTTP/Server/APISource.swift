@@ -6,7 +6,6 @@ package import AionRPC
 /// What the interface needs of its member. Requests that need the leader are passed on to it.
 package protocol APISource: FeedService, PinningService {
   var cluster: ClusterID { get }
-  var settings: ReplicaPlacementPolicy { get }
 
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot
   func status() async -> ServiceStatus

@@ -56,9 +56,8 @@ struct Call: Sendable {
     let whole = Array(header.utf8)
     guard whole.count > 2, header.hasPrefix("\""), header.hasSuffix("\"") else { return whole }
     guard client.keys == nil else { return Array(whole.dropFirst().dropLast()) }
-    // Earlier releases keep the quotes, and a retry may follow a request to one of them.
-    let state = try await state()
-    let keepsQuotes = state.featureLevel < .seesRollbacks || state.hasApplied(key: whole)
+    // An old directory may have the key with its quotes.
+    let keepsQuotes = try await state().hasApplied(key: whole)
     return keepsQuotes ? whole : Array(whole.dropFirst().dropLast())
   }
 

@@ -26,38 +26,17 @@ extension Operation {
 }
 
 extension RemoteControlPlane {
-  /// Stores the attributes of the client's own node, unless its registration has done that, as it
-  /// does under a leader of release 0.6.0 or later.
-  func storeOwnAttributes(
+  /// A registration stores the attributes of its node. It leaves them out if the node would have
+  /// too many, because a refusal would keep the node from its shards.
+  ///
+  /// - Throws: `Refusals.overLimit` in that case.
+  func checkStored(
     _ attributes: [NodeAttributeConstraint], of node: NodeID
   ) async throws(ClusterError) {
     guard !attributes.isEmpty else { return }
-    // An earlier release would answer the query with the complete state.
-    let (level, needed) = (try await status().featureLevel, NodeAttributes.kind.level)
-    guard level >= needed else { throw .needsFeatureLevel(needed, current: level) }
     let stored = try await ask(AttributeQuery(of: node)).first?.attributes ?? []
-    if !attributes.allSatisfy(stored.contains) {
-      try await setOwnAttributes(of: node, to: attributes)
-    }
-  }
-
-  /// It has no session, which the role `node` cannot open. A repetition sets the same values.
-  private func setOwnAttributes(
-    of node: NodeID, to attributes: [NodeAttributeConstraint]
-  ) async throws(ClusterError) {
-    var batch = CommandBatch(.setNodeAttributes(node, to: attributes, removing: []))
-    batch.origin = cause.map { ChangeOrigin(cause: $0) }
-    try await timed { () async throws(ClusterError) in
-      for attempt in 1... {
-        do throws(ClusterError) {
-          _ = try await self.link.propose(batch)
-          return
-        } catch {
-          guard error.leavesChangeOpen || error.isWorthAnother,
-            await self.link.pause(before: attempt)
-          else { throw error }
-        }
-      }
-    }
+    let count = Set((stored + attributes).map(\.key)).count
+    guard count > Limits.attributes else { return }
+    throw Refusals.overLimit(("attributes", count, Limits.attributes))
   }
 }

@@ -35,8 +35,7 @@ public final class NodeAgent: Sendable {
     public var progress: @Sendable () async -> NodeProgress
     /// Attributes of the node, such as its zone. They replace stored ones with the same keys.
     public var attributes: [NodeAttributeConstraint] = []
-    /// Called once, with a line for the log, if `start` cannot store the attributes, as below
-    /// feature level 2. The agent then tries again every six times to live.
+    /// Called with a line for the log if the node has too many attributes to store these.
     public var warn: @Sendable (String) -> Void = { _ in }
 
     /// A configuration with the default time to live. Without `progress`, no progress is reported.
@@ -83,35 +82,14 @@ public final class NodeAgent: Sendable {
   private let pulse: AgentPulse
   private let neighbours: RunningNodes
   private let beating: Task<NodeStanding?, Never>
-  /// Stores the attributes, if the first attempt has failed.
-  private let retrying: Task<Void, Never>?
 
-  private init(
-    _ pulse: AgentPulse, _ configuration: Configuration, _ plane: RemoteControlPlane
-  )
-    async
-  {
+  private init(_ pulse: AgentPulse, _ plane: RemoteControlPlane) {
     self.pulse = pulse
     neighbours = plane.link.nodes
     beating = Task { await pulse.beatOn() }
-    guard let failure = await configuration.storeAttributes(on: plane) else {
-      retrying = nil
-      return
-    }
-    configuration.warn(
-      "the attributes of node \(configuration.node) are not stored yet: \(failure)")
-    retrying = Task {
-      repeat {
-        try? await Task.sleep(for: configuration.timeToLive * 6)
-        if Task.isCancelled || pulse.status.standing.isFinal { return }
-      } while await configuration.storeAttributes(on: plane) != nil
-    }
   }
 
-  deinit {
-    beating.cancel()
-    retrying?.cancel()
-  }
+  deinit { beating.cancel() }
 
   /// Registers the node, stores its attributes, and sends heartbeats from then on.
   ///
@@ -128,8 +106,12 @@ public final class NodeAgent: Sendable {
     try configuration.attributes.check()
     let pulse = AgentPulse(configuration, timeToLive, plane)
     try await pulse.report()
-    let agent = await NodeAgent(pulse, configuration, plane)
+    let agent = NodeAgent(pulse, plane)
     plane.link.nodes.add(agent)
+    do { try await plane.checkStored(configuration.attributes, of: configuration.node) } catch {
+      guard case Refusals.overLimit = error else { return agent }
+      configuration.warn("the attributes of node \(configuration.node) are not stored: \(error)")
+    }
     return agent
   }
 
@@ -166,7 +148,6 @@ public final class NodeAgent: Sendable {
   public func stop(_ farewell: Farewell) async -> Bool {
     defer { neighbours.remove(self) }
     pulse.stop()
-    retrying?.cancel()
     _ = await beating.value
     guard farewell == .goodbye else { return false }
     do throws(ClusterError) {
@@ -174,18 +155,6 @@ public final class NodeAgent: Sendable {
       return true
     } catch {
       return false
-    }
-  }
-}
-
-extension NodeAgent.Configuration {
-  /// - Returns: Why they are not stored; nil if they are.
-  fileprivate func storeAttributes(on plane: RemoteControlPlane) async -> ClusterError? {
-    do throws(ClusterError) {
-      try await plane.storeOwnAttributes(attributes, of: node)
-      return nil
-    } catch {
-      return error
     }
   }
 }

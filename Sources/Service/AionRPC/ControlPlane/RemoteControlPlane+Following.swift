@@ -1,6 +1,5 @@
 public import AionCatalog
 public import AionModel
-import Synchronization
 
 // The rule by which caches and `aionctl changes --follow` leave a member. A member that is cut off
 // from its group, or whose disk is full, still answers, and has no changes to tell.
@@ -21,9 +20,7 @@ extension RemoteControlPlane {
     eachPage handle: (ChangePage) async -> Bool
   ) async throws(ClusterError) -> String {
     let (member, begun) = (link.directory.next, link.time())
-    let progress = FollowingProgress(through: index.previous)
-    let comparing = Task { await compareWithGroup(progress) }
-    defer { comparing.cancel() }
+    var next = index
     var reason: String?
     var isOtherLog = false
     do throws(ClusterError) {
@@ -31,16 +28,14 @@ extension RemoteControlPlane {
         page in
         isOtherLog = await !isPage(page, of: era, askedFrom: index)
         guard !isOtherLog else { return false }
-        progress.note(page)
+        next = max(next, page.through.next)
         guard await handle(page) else { return false }
-        reason =
-          page.outdatedness(after: link.time() - begun, limit: followingLimit)
-          ?? (progress.isBehind ? "it does not get the changes of its group" : nil)
+        reason = page.outdatedness(after: link.time() - begun, limit: followingLimit)
         return reason == nil
       }
     } catch {
       if let member, case Refusals.tooManyWatchers = error { link.directory.failed(member) }
-      if isOtherLog || self.era != era { throw .otherLog(asked: progress.through.next) }
+      if isOtherLog || self.era != era { throw .otherLog(asked: next) }
       if reason == nil { throw error }
     }
     guard let reason, let member else { throw .unreadable }
@@ -67,23 +62,6 @@ extension RemoteControlPlane {
 
   func confirmedIndex() async throws(ClusterError) -> LogIndex {
     try await timed { () async throws(ClusterError) in try await self.link.confirmedIndex() }
-  }
-
-  /// Members of earlier releases do not say how current they are. A linearizable read shows whether
-  /// the group has changes that do not come.
-  private func compareWithGroup(_ progress: FollowingProgress) async {
-    func stays(at index: LogIndex, for time: Duration) async -> Bool {
-      await Alarm.sleep(for: time)
-      return !Task.isCancelled && progress.through == index
-    }
-    while !Task.isCancelled, !progress.hasContact {
-      let through = progress.through
-      guard await stays(at: through, for: attemptTimeout * 2), !progress.hasContact,
-        let newest = try? await confirmedIndex(),
-        newest > through, await stays(at: through, for: attemptTimeout / 2)
-      else { continue }
-      progress.noteBehind(at: through)
-    }
   }
 }
 
@@ -182,31 +160,4 @@ extension ChangePage {
     return "it is at entry \(contact.applied), and no leader has confirmed that "
       + (contact.age.map { "for \($0.components.seconds) s" } ?? "since it started")
   }
-}
-
-/// What the pages of one member have shown.
-private final class FollowingProgress: Sendable {
-  private struct State {
-    var through: LogIndex
-    var hasContact = false
-    /// An index after which the group has changes.
-    var passed: LogIndex?
-  }
-
-  private let state: Mutex<State>
-
-  init(through: LogIndex) { state = Mutex(State(through: through)) }
-
-  var through: LogIndex { state.withLock { $0.through } }
-  var hasContact: Bool { state.withLock { $0.hasContact } }
-  var isBehind: Bool { state.withLock { $0.passed == $0.through && !$0.hasContact } }
-
-  func note(_ page: ChangePage) {
-    state.withLock { state in
-      state.through = max(state.through, page.through)
-      state.hasContact = page.contact != nil
-    }
-  }
-
-  func noteBehind(at index: LogIndex) { state.withLock { $0.passed = index } }
 }

@@ -29,12 +29,8 @@ extension RemoteControlPlane: GroupClient {
   ) async throws(ClusterError) -> ReadAnswer? {
     let first = call?.attempt()
     return try await timed(until: call?.deadline) { () async throws(ClusterError) in
-      do throws(ClusterError) {
-        let answer = try await self.link.answer(to: request, after: first)
-        return if case .read(let read) = answer { read } else { nil }
-      } catch {
-        throw await self.withUpgradeAdvice(error)
-      }
+      let answer = try await self.link.answer(to: request, after: first)
+      return if case .read(let read) = answer { read } else { nil }
     }
   }
 
@@ -43,7 +39,7 @@ extension RemoteControlPlane: GroupClient {
   ) async throws(ClusterError) -> Applied {
     try await OwnCluster.$required.withValue(log) { () -> BatchOutcome in
       do throws(ClusterError) { return .success(try await plane.propose(batch)) } catch {
-        return .failure(await withUpgradeAdvice(error))
+        return .failure(error)
       }
     }.get()
   }
@@ -81,14 +77,6 @@ extension RemoteControlPlane: GroupClient {
       throw Fence.lossOfLog(of: outermost.key)
     }
     return try fenced.result(of: result)
-  }
-
-  /// A member of an earlier release only says that it does not know the request.
-  private func withUpgradeAdvice(_ error: ClusterError) async -> ClusterError {
-    guard error.sqlState == Refusals.needsFeatureLevel.sqlState,
-      let level = try? await status().featureLevel, level < .checksConditions
-    else { return error }
-    return .needsFeatureLevel(.checksConditions, current: level)
   }
 }
 

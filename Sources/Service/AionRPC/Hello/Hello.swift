@@ -31,6 +31,17 @@ public struct Hello: Hashable, Sendable {
     self.frameLimit = frameLimit
   }
 
+  /// Nil unless the caller is of a release before the floor. A client that names no level is let
+  /// in, because it may be a program in another language.
+  var refusalOfRelease: HelloRefusal? {
+    guard knownLevel < .floor else { return nil }
+    if case .client = caller, knownLevel == .first { return nil }
+    // Those releases print this refusal, and do not retry. They could not read a new kind.
+    return .unauthenticated(
+      "it is of a release before 0.7.0. Upgrade it to 0.7.0 or later; upgrade the members of a "
+        + "group to 0.7.0 first, or stop them all")
+  }
+
   /// The kind of caller.
   public enum Caller: Hashable, Sendable {
     /// A member of the group, on one of the two connections over which it sends.

@@ -37,9 +37,7 @@ extension RemoteControlPlane {
   /// Takes a granted shard from its leader by a failover. If the node lacks entries, another one
   /// leads first, and hands over.
   package func failOver(_ shard: ShardKey, to node: NodeID) async throws(ClusterError) {
-    guard try await askLeader(FailOverRequest(shard, to: node)) == .sealed else {
-      throw Refusals.invalidArgument("the group's leader cannot force a lead; upgrade it")
-    }
+    try await askLeader(FailOverRequest(shard, to: node))
     try await waitUntilAtRest(shard)
     guard try await leader(of: .key(shard))?.node != node else { return }
     try await complete(.leader(node), of: shard)

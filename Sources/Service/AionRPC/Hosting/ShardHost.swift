@@ -121,7 +121,7 @@ public final class ShardHost: Sendable {
       core.statusLimit = configuration.statusLimit
       return core
     }
-    try await plane.storeOwnAttributes(configuration.attributes, of: configuration.node)
+    try await plane.checkStored(configuration.attributes, of: configuration.node)
     let host = ShardHost(configuration, engine, plane, disk, file, core)
     host.running.withLock { $0 = Task { await host.work() } }
     plane.link.nodes.add(host)

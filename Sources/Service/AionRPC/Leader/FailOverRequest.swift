@@ -4,11 +4,7 @@ package import AionWire
 
 /// Seals a shard, so that this node leads it next.
 package struct FailOverRequest: ElectorRequest, Hashable {
-  package enum Answer: Sendable {
-    case sealed
-    /// By a leader of release 0.3.0.
-    case takenForSurvey
-  }
+  package typealias Answer = Void
 
   package let shard: ShardKey
   package let node: NodeID
@@ -24,7 +20,6 @@ package struct FailOverRequest: ElectorRequest, Hashable {
     by leader: some LeaderService, for client: ClientIdentity
   ) async throws(ClusterError) -> Answer {
     try await leader.failOver(self, by: client.origin.author)
-    return .sealed
   }
 
   package init?(fields: MessageFields) throws(WireError) {
@@ -35,11 +30,5 @@ package struct FailOverRequest: ElectorRequest, Hashable {
   package func encodeFields(into writer: inout WireWriter) {
     writer.nodes(1, [node])
     writer.message(8) { shard.encode(into: &$0) }
-  }
-
-  package static func encode(_ answer: Answer, into writer: inout WireWriter) {}
-
-  package static func decodeAnswer(_ fields: MessageFields) throws(WireError) -> Answer {
-    try fields.has(2) ? .takenForSurvey : .sealed
   }
 }

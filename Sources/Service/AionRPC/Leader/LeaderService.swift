@@ -7,7 +7,7 @@ package enum KnownRequests {
   package static let all: [any FurtherRequest.Type] = [
     QueryRequest.self, HostRequest.self, MaintenanceRequest.self, ShardHealthRequest.self,
     PolicyRequest.self, ForecastRequest.self, StopRequest.self, FailOverRequest.self,
-    OrphanRequest.self, SpaceRequest.self, RiskRequest.self, BackupNote.self, ViewRequest.self,
+    OrphanRequest.self, SpaceRequest.self, BackupNote.self, ViewRequest.self,
     RestoreRequest.self, ReviewRequest.self, MemberFactsRequest.self, StrayNote.self,
   ]
 }

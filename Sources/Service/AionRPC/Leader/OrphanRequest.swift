@@ -3,7 +3,7 @@ package import AionLeadership
 package import AionModel
 package import AionWire
 
-/// Lists or purges the orphans of a table, or of all. A leader of release 0.3.0 has none.
+/// Lists or purges the orphans of a table, or of all.
 package struct OrphanRequest: ElectorRequest, Hashable {
   package typealias Answer = (items: [Orphan], total: Int)
 
@@ -51,14 +51,10 @@ package struct OrphanRequest: ElectorRequest, Hashable {
   }
 
   package static func decodeAnswer(_ fields: MessageFields) throws(WireError) -> Answer {
-    guard let list = try fields.message(7) else { return ([], 0) }
+    let list = try fields.required(7)
     let orphans = try list.messages(1).map { each throws(WireError) in
       Orphan(try HeldCopy(MessageFields(each).required(2)), on: try MessageFields(each).node(1))
     }
     return (orphans, try list.count(2))
-  }
-
-  package static func lines(of answer: Answer) -> [String] {
-    answer.items.map { "\($0.copy.shard) on \($0.node)" }
   }
 }

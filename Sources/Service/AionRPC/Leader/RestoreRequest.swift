@@ -5,8 +5,7 @@ package import AionWire
 
 /// Compares a restored catalog with the copies of the hosts.
 package enum RestoreRequest: ElectorRequest, Hashable {
-  /// A leader of release 0.3.0 gives only the lines.
-  package typealias Answer = (comparison: RestoreComparison?, lines: [String])
+  package typealias Answer = RestoreComparison
 
   case survey
   /// `force`: although nodes are missing, or copies would be dropped.
@@ -17,8 +16,7 @@ package enum RestoreRequest: ElectorRequest, Hashable {
   package func answer(
     by leader: some LeaderService, for client: ClientIdentity
   ) async throws(ClusterError) -> Answer {
-    let comparison = try await leader.compare(self, by: client.origin.author)
-    return (comparison, comparison.lines)
+    try await leader.compare(self, by: client.origin.author)
   }
 
   package init?(fields: MessageFields) throws(WireError) {
@@ -35,8 +33,7 @@ package enum RestoreRequest: ElectorRequest, Hashable {
     if case .confirm(let force) = self { writer.alwaysVarint(3, force ? 1 : 0) }
   }
 
-  package static func encode(_ answer: Answer, into writer: inout WireWriter) {
-    guard let report = answer.comparison else { return }
+  package static func encode(_ report: Answer, into writer: inout WireWriter) {
     writer.message(6) { fields in
       fields.varint(1, UInt32(report.stage.rawValue))
       for finding in report.findings { fields.message(2) { finding.encode(into: &$0) } }
@@ -45,18 +42,15 @@ package enum RestoreRequest: ElectorRequest, Hashable {
   }
 
   package static func decodeAnswer(_ fields: MessageFields) throws(WireError) -> Answer {
-    guard let report = try fields.message(6) else { return (nil, try fields.texts(2)) }
+    let report = try fields.required(6)
     let all = try report.messages(2).map { message throws(WireError) in
       try RestoreComparison.Finding(MessageFields(message))
     }
     let known = all.compactMap(\.self)
-    let comparison = RestoreComparison(
+    return RestoreComparison(
       try report.enumerated(1), findings: known,
       omitted: Int(try report.number32(3)) + all.count - known.count)
-    return (comparison, comparison.lines)
   }
-
-  package static func lines(of answer: Answer) -> [String] { answer.lines }
 }
 
 extension RestoreComparison.Finding {

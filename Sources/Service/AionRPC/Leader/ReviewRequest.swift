@@ -21,6 +21,12 @@ package struct ReviewRequest: LeaderRequest {
     try await leader.review(commands)
   }
 
+  package func answer(
+    byPlain service: some ControlPlaneService
+  ) async throws(ClusterError) -> Review {
+    try await service.snapshot(.linearizable).review(commands)
+  }
+
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { CommandBatch(commands).encode(into: &$0) }
   }
@@ -33,31 +39,8 @@ package struct ReviewRequest: LeaderRequest {
 }
 
 extension LeaderClient {
-  /// The leader's review. Under one of an earlier release, this process judges the state itself.
-  package func review(
-    _ commands: [Command], settings: ReplicaPlacementPolicy = ReplicaPlacementPolicy(),
-    orIn state: () async throws -> ClusterSnapshot
-  ) async throws -> Review {
-    guard !commands.isEmpty else { return Review() }
-    if let review = try await answerIfKnown(to: ReviewRequest(of: commands)) { return review }
-    let risky = commands.filter(\.needsReports)
-    let risks = risky.isEmpty ? nil : try await answerIfKnown(to: RiskRequest(of: risky)) ?? nil
-    // These have nothing but risks, and are often urgent. A large state would take long.
-    if let risks, commands.allSatisfy({ $0.needsReports && $0.removedNode == nil }) { return risks }
-    let own = try await state().review(commands, settings: settings)
-    guard var review = risks else { return own }
-    review.findings = own.only(.mistake, .caution, .notice).findings + review.findings
-    return review
-  }
-
-  /// A leader that takes the request for a survey may give the refusals of one.
-  private func answerIfKnown<Asked: LeaderRequest>(
-    to request: Asked
-  ) async throws(ClusterError) -> Asked.Answer? {
-    do { return try await askLeader(request) } catch {
-      guard case .other = error else { throw error }
-      return nil
-    }
+  package func review(_ commands: [Command]) async throws(ClusterError) -> Review {
+    commands.isEmpty ? Review() : try await askLeader(ReviewRequest(of: commands))
   }
 }
 

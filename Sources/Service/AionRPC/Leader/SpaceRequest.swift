@@ -2,7 +2,7 @@ package import AionCatalog
 package import AionModel
 package import AionWire
 
-/// The disks of the nodes, and the sizes of the tables. A leader of release 0.3.0 knows none.
+/// The disks of the nodes, and the sizes of the tables.
 package struct SpaceRequest: ElectorRequest, Hashable {
   package typealias Answer = SpaceReport
 
@@ -29,7 +29,6 @@ package struct SpaceRequest: ElectorRequest, Hashable {
   }
 
   package static func decodeAnswer(_ fields: MessageFields) throws(WireError) -> Answer {
-    guard let report = try fields.message(8) else { return SpaceReport() }
-    return try SpaceReport(report)
+    try SpaceReport(fields.required(8))
   }
 }

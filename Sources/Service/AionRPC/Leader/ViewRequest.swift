@@ -36,14 +36,9 @@ package struct ViewRequest: ElectorRequest, Hashable {
   }
 
   package static func decodeAnswer(_ fields: MessageFields) throws(WireError) -> Answer {
-    if case let lines = try fields.texts(2), lines.count == 2, let status = Int(lines[0]) {
-      return ConsoleView(status: status, html: lines[1])
-    }
     let view = try fields.required(5)
     return ConsoleView(status: try view.count(1), html: try view.text(2))
   }
-
-  package static func lines(of answer: Answer) -> [String] { ["\(answer.status)", answer.html] }
 }
 
 /// A page of the console.

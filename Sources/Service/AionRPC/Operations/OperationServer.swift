@@ -185,6 +185,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
     _ interest: Interest, from index: LogIndex, for client: ClientIdentity,
     through items: ItemStream
   ) async throws(ClusterError) -> Never {
+    try client.requireKnownLevel()
     try await ChangeSender(of: service, to: client, through: items, heartbeat: heartbeat)
       .send(interest, from: index)
   }
@@ -208,6 +209,17 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   }
 }
 
+extension ClientIdentity {
+  /// A client that skips records or commands which it does not know would get a wrong state.
+  fileprivate func requireKnownLevel() throws(ClusterError) {
+    guard knownLevel < .floor else { return }
+    throw .other(
+      sqlState: "0A000",
+      message: "a client that fetches the state or follows changes must send a known_level of "
+        + "\(FeatureLevel.floor) or more in its hello; upgrade it")
+  }
+}
+
 extension ReadAnswer {
   fileprivate func shown(to client: ClientIdentity) -> ReadAnswer {
     var answer = self
@@ -219,15 +231,13 @@ extension ReadAnswer {
 extension ClusterSnapshot {
   /// The part of the state that the client can decode, and may read.
   ///
-  /// - Throws: For `aionctl`, unless that is the whole state. It may be saving a backup, and its
-  ///   earlier releases do not say so, or notice that something is missing.
+  /// - Throws: For `aionctl`, unless that is the whole state. It may be saving a backup, and the
+  ///   previous release does not notice that something is missing.
   fileprivate func shown(to client: ClientIdentity) throws(ClusterError) -> ClusterSnapshot {
+    try client.requireKnownLevel()
     let known = readable(at: client.knownLevel)
     let shown = client.readsPasswords ? known : known.hidingPasswords()
-    // No backup needs the sessions, because a restore closes them.
-    guard client.name == "aionctl", !shown.hasSameRecords(as: self),
-      !shown.hasSameRecords(as: withoutRandomSessions)
-    else { return shown }
+    guard client.name == "aionctl", !shown.hasSameRecords(as: self) else { return shown }
     guard client.readsPasswords else {
       throw .other(
         sqlState: "42501",

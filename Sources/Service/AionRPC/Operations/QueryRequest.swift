@@ -146,11 +146,6 @@ extension RemoteControlPlane: QuerySender {
     }
     return try await timed { () async throws(ClusterError) in
       if let answer = try await self.membersAnswer(to: query) { return answer }
-      if let listing = query as? any ReleasedListing,
-        let rows = listing.rows(in: try await self.answer(to: listing.released)) as? Asked.Answer
-      {
-        return rows
-      }
       return try query.answer(from: try await self.link.snapshot(self.freshness))
     }
   }

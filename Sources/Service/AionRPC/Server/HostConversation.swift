@@ -146,6 +146,7 @@ final class HostConversation: Conversation {
     guard version >= max(hello.versions.lowerBound, spoken.lowerBound) else {
       throw .version(asked: hello.versions, spoken: spoken)
     }
+    if let refusal = hello.refusalOfRelease { throw refusal }
     guard hasRoom else { throw .tooManyConnections(limit: connection.limits.connections) }
     if let asked = hello.cluster, asked != host.cluster {
       throw .cluster(asked: asked, found: host.cluster)

@@ -88,7 +88,10 @@ struct ChangeSender: Sendable {
     var page = read
     if client.knownLevel < .newest, !page.changes.isEmpty {
       let state = try await service.snapshot(.local(atLeast: page.through))
-      try page.limit(to: client.knownLevel, in: state, asked: index)
+      let level = client.knownLevel
+      if let last = page.changes.last(where: { !$0.canBeFollowed(knowing: level, in: state) }) {
+        throw .compacted(asked: index, oldest: last.index.next)
+      }
     }
     page.contact = member?.contact
     page.isFiltered = watch?.interest ?? .everything != .everything
@@ -133,18 +136,5 @@ struct ChangeSender: Sendable {
     let form = SharedEncodings.Form.wire(showsPasswords: client.readsPasswords, client.knownLevel)
     let shared = watch?.feed.encodings.bytes(at: change.index, as: form, encode: encode)
     return (change.index, shared ?? encode())
-  }
-}
-
-extension ChangePage {
-  /// Leaves out the changes that do not concern a client of an earlier release. After one that it
-  /// cannot apply, it begins again from a snapshot.
-  fileprivate mutating func limit(
-    to level: FeatureLevel, in state: ClusterSnapshot, asked index: LogIndex
-  ) throws(ClusterError) {
-    if let last = changes.last(where: { $0.delivery(knowing: level, in: state) == .state }) {
-      throw .compacted(asked: index, oldest: last.index.next)
-    }
-    changes.removeAll { $0.delivery(knowing: level, in: state) == .nothing }
   }
 }

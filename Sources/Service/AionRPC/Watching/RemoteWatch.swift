@@ -48,16 +48,12 @@ final class RemoteWatch: PageReader {
     _ interest: Interest, from index: LogIndex, in era: Era, at plane: RemoteControlPlane,
     eachPage deliver: (ChangePage) async -> Void
   ) async -> ClusterError {
-    var sieve: ChangeSieve?
     var failure: ClusterError?
     do throws(ClusterError) {
       try await plane.followAnyMember(interest, from: index, in: era) { page in
-        // While a group is upgraded, only some members filter. A sieve must see every change.
-        sieve = page.isFiltered ? nil : sieve ?? ChangeSieve(interest)
-        do throws(ClusterError) { try await sieve?.prepare(by: plane) } catch { failure = error }
-        let own = sieve?.sift(page) ?? page
-        if !own.isEmpty || failure == nil && sieve?.gap == nil { await deliver(own) }
-        failure = failure ?? sieve?.gap
+        // A member from before the floor sends all changes, in a form that this reader would miss.
+        if interest != .everything, !page.isFiltered { failure = .queryUnknown }
+        if failure == nil { await deliver(page) }
         return failure == nil
       }
     } catch {

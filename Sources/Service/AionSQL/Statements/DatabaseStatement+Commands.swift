@@ -35,8 +35,7 @@ extension DatabaseStatement {
     case .drop(let name, let ifExists):
       if ifExists, state.database(named: name) == nil { return [] }
       let id = try Self.database(name, in: state, of: user).id
-      if state.keepsCopies { return [.dropKeeping(.database(id))] }
-      return [state.featureLevel >= 2 ? .dropIdleDatabase(id) : .dropDatabase(id)]
+      return [.dropKeeping(.database(id))]
     }
   }
 

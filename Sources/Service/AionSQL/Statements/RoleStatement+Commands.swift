@@ -53,8 +53,7 @@ extension RoleStatement {
         }
         try Self.check(role.isSuperuser, user)
         try Self.checkOwnsNothing(role, in: state)
-        commands.append(
-          state.featureLevel >= 2 ? .dropUnusedRole(name: role.name) : .dropRole(name: role.name))
+        commands.append(.dropUnusedRole(name: role.name))
       }
       return commands
     }

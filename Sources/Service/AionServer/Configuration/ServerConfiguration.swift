@@ -87,10 +87,9 @@ public struct ServerConfiguration: Sendable {
   var standbys: (@Sendable (_ permittedLag: ByteCount, Logger) -> any StandbySource)?
   /// The number of log bytes that a standby may lack and still count as caught up.
   public var postgresStandbyLag = ByteCount.mebibytes(1)
-  /// Who raises the group's feature level after an upgrade: an operator or the leader. Unless this
-  /// is set, a group that is founded empty goes to the newest level that its founders know.
-  public var upgrade = UpgradePolicy.manual { didSet { isUpgradeSet = true } }
-  private(set) var isUpgradeSet = false
+  /// Who raises the group's feature level after an upgrade: an operator or the leader. A group that
+  /// is founded empty always goes to the newest level that its founders know.
+  public var upgrade = UpgradePolicy.manual
   /// Gets the metrics of `/metrics` every five seconds, such as `MetricsSystem.factory`.
   public var metrics: (any MetricsFactory)?
   /// The network in which this process decides whether other machines reach its address.

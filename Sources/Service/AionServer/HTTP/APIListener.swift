@@ -71,8 +71,6 @@
   }
 
   extension ReplicaService: APISource {
-    var settings: ReplicaPlacementPolicy { switchboard.replication.sharding.policy }
-
     func propose(
       _ batch: CommandBatch, for client: ClientIdentity
     ) async throws(ClusterError) -> Applied {

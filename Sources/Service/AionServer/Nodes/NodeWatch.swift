@@ -72,14 +72,16 @@ final class NodeWatch: Sendable {
         let isLed = switchboard.leadership.leader != nil
         absences.withLock { $0.look(at: catalog, isLed: isLed, now: .now) }
       }
+      try? await switchboard.leading().plane.reachFloor()
       if (try? runtime(of: switchboard.leading())) == nil { await standbys?.rest() }
     }
     let last = state.withLock { exchange(&$0, with: State(isClosed: true)) }
     last.runtime?.end()
   }
 
-  /// - Throws: `notLeader` if that leadership is over.
+  /// - Throws: `notLeader` if that leadership is over, or has yet to reach the floor.
   func runtime(of leading: Leading) throws(ClusterError) -> Runtime {
+    guard !leading.plane.isBelowFloor else { throw .notLeader(leader: nil, address: nil) }
     let runtime = state.withLock { state -> Runtime? in
       guard !state.isClosed, !leading.isOver else { return nil }
       if let known = state.runtime, known.plane.leading.term == leading.term, !known.hasEnded {

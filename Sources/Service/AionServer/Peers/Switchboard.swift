@@ -24,8 +24,6 @@ final class Switchboard: Host, FoundedHost, ReplicaDelegate {
   let pulse = ReadPulse()
   let pins = PinnedStates()
   let memberStatuses: MemberStatuses
-  /// False until the feature level of a new group is decided.
-  let isFounded = Atomic(false)
   /// Whether it has started alone on a restored directory, and its settings name other members.
   let awaitsJoins = Atomic(false)
   let relay: LeaderRelay

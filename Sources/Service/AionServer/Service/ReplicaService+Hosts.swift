@@ -12,7 +12,9 @@ import Synchronization
 
 extension ReplicaService: LeaderService {
   func supervise(_ request: Supervisor.Request) async throws(ClusterError) -> Supervisor.Answer {
-    let runtime = try switchboard.watch.runtime(of: switchboard.leading())
+    let leading = try switchboard.leading()
+    try await leading.plane.reachFloor()
+    let runtime = try switchboard.watch.runtime(of: leading)
     switch request {
     case .heartbeat, .host: switchboard.watch.meters.heartbeats.add()
     case .stop, .failOver, .surveyRestore, .confirmRestore, .orphans, .review, .vet: break
@@ -25,10 +27,6 @@ extension ReplicaService: LeaderService {
     let answer: Supervisor.Answer
     do { answer = try await supervise(.host(request)) } catch {
       if case Refusals.foreignDisk = error { try? noteStray(request.node) }
-      // From feature level 3 on, the catalog itself notes this.
-      if case Refusals.behindHosts = error, switchboard.plane?.snapshot().keepsCopies == false {
-        try? noteStray(request.node)
-      }
       throw error
     }
     guard case .host(let draft) = answer else {

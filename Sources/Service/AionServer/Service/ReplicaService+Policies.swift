@@ -13,10 +13,6 @@ extension ReplicaService {
     try await leading.confirm()
     let (state, settings) = (leading.plane.snapshot(), switchboard.replication.sharding.policy)
     if let candidate = request.candidate {
-      let needed = PlacementPolicy.kind.level
-      guard state.featureLevel >= needed else {
-        throw .needsFeatureLevel(needed, current: state.featureLevel)
-      }
       try candidate.check()
       return [PolicyReport(candidate, in: state, settings: settings)]
     }

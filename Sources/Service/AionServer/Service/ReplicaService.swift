@@ -34,7 +34,6 @@ struct ReplicaService: ControlPlaneService, FeedService, PinningService {
     guard let plane = switchboard.planeForWrites else { throw .nobodyLeads }
     do throws(ClusterError) {
       try batch.checkForHosts(by: plane)
-      if batch.opensSession { try await switchboard.untilLevelIsDecided() }
       if batch.hasUntimedDrops { return try await dropKeeping(batch) }
       return try await batch.hasUnplacedTables ? createTables(of: batch) : plane.propose(batch)
     } catch {

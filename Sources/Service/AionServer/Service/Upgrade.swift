@@ -47,7 +47,7 @@ struct Upgrade {
   ) async -> Bool {
     do throws(ClusterError) {
       _ = try await group.propose(CommandBatch(.raiseFeatureLevel(to: level)))
-      logger.notice("feature level raised", metadata: ["level": "\(level)"])
+      logger.notice("feature level raised", metadata: ["feature_level": "\(level)"])
       return true
     } catch {
       logger.debug("feature level not raised yet", metadata: ["reason": "\(error.message)"])

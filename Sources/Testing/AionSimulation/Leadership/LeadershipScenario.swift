@@ -21,23 +21,22 @@ package struct LeadershipScenario: Sendable {
     case elections, copies, restores
 
     func excludedFaults(
-      of leadership: LeadershipKind, withFormerHosts hasFormerHosts: Bool, at level: FeatureLevel
+      of leadership: LeadershipKind, withBasicHosts hasBasicHosts: Bool
     ) -> [Fault] {
       let losses: [Fault] = [.lostCopy, .damage, .rebuild, .absentDisk, .rollback, .clone]
       var excluded: [Fault] = self == .restores ? [] : [.restore, .putBack]
       // Without inventories, a restored catalog cannot tell which disks and nodes it has missed.
-      if self == .restores, hasFormerHosts {
+      if self == .restores, hasBasicHosts {
         excluded = losses + [.lostDisk, .secondProcess, .join, .leave, .putBack]
       }
-      if self == .restores, level == 2 { excluded += [.create, .drop] }
       if leadership != .granted { excluded += losses + [.objection, .forcedLead] }
       if self == .elections { excluded += losses + [.mistakenDrop, .stranger, .clockJump] }
       return excluded
     }
 
     /// A run that is not wide takes one of these.
-    func openings(withFormerHosts hasFormerHosts: Bool, at level: FeatureLevel) -> [Opening?] {
-      switch (self, hasFormerHosts) {
+    func openings(withBasicHosts hasBasicHosts: Bool, whileSplitting: Bool) -> [Opening?] {
+      switch (self, hasBasicHosts) {
       case (.elections, _): [.cutWhileVotersChange] + Array(repeating: nil, count: 5)
       case (.copies, true): [.lossWhileOthersLag]
       case (.copies, false):
@@ -45,7 +44,8 @@ package struct LeadershipScenario: Sendable {
           .lossWhileOthersLag, .lossDuringSplit, .lossDuringSplit, .lossOfANewCopy,
           .crashDuringCreation, .drainUnderDrop,
         ]
-      case (.restores, true): level == 2 ? [.restoreDuringSplit] : [.restoreDuringCreation, nil]
+      case (.restores, true):
+        whileSplitting ? [.restoreDuringSplit] : [.restoreDuringCreation, nil]
       case (.restores, false):
         [.forceWithoutLeader, .forceWithoutLeader, .restoreWithStaleDisk, .restoreAfterForce]
           + [
@@ -109,11 +109,10 @@ package struct LeadershipScenario: Sendable {
   let peerLag: Span
   /// Whether disks may be lost until a shard has no majority.
   let isReckless: Bool
-  /// How many hosts begin as those of release 0.3.0.
-  let formerHosts: Odds
-  /// How many are of release 0.4.0.
-  let hostsOfLastRelease: Odds
-  let level: FeatureLevel
+  /// How many hosts begin as basic ones, which keep no inventory.
+  let basicHosts: Odds
+  /// How many keep no stamps and no timeline, as a host in another language may.
+  let hostsWithoutStamps: Odds
   let keptEntries: UInt64
   let duration = Span.seconds(10)
   /// Each process takes one of these, in seconds.
@@ -130,9 +129,9 @@ package struct LeadershipScenario: Sendable {
   let ailments: [Ailment]
   /// Whether the limits for sick parts are so short that they pass among the random faults.
   let isImpatient: Bool
-  /// Whether the group and all hosts are of this release.
+  /// Whether all hosts keep everything that the shipped one does.
   var isCurrent: Bool {
-    level == .newest && formerHosts.perMillion == 0 && hostsOfLastRelease.perMillion == 0
+    basicHosts.perMillion == 0 && hostsWithoutStamps.perMillion == 0
   }
   /// Whether the other cluster is a second founding from the same list, and so has the same id.
   var hasTwin: Bool { isCurrent && seed / 6 % 2 == 1 }
@@ -161,13 +160,12 @@ package struct LeadershipScenario: Sendable {
     }
     let focus = leadership == .recorded ? .elections : Focus.allCases[Int(seed / 2 % 3)]
     let restores = focus == .restores
-    let hasFormerHosts = focus != .elections && random.happens(.percent(25))
+    let hasBasicHosts = focus != .elections && random.happens(.percent(25))
     if focus == .copies { chosen += [.lostCopy, .lostCopy, .absentDisk, .split] }
     if restores { chosen += [.restore, .place, .split] }
-    formerHosts = .percent(hasFormerHosts ? random.one(of: [50, 100]) : 0)
-    let level: FeatureLevel =
-      hasFormerHosts && leadership == .granted && random.happens(.percent(35)) ? 2 : .newest
-    let excluded = focus.excludedFaults(of: leadership, withFormerHosts: hasFormerHosts, at: level)
+    basicHosts = .percent(hasBasicHosts ? random.one(of: [50, 100]) : 0)
+    let isSplitting = hasBasicHosts && leadership == .granted && random.happens(.percent(35))
+    let excluded = focus.excludedFaults(of: leadership, withBasicHosts: hasBasicHosts)
     chosen.removeAll(where: excluded.contains)
     faults = chosen + [restores ? .restore : .crash]
     faultInterval = .milliseconds(random.one(of: [80, 250, 600]))
@@ -182,22 +180,21 @@ package struct LeadershipScenario: Sendable {
     let losesCopies = leadership == .granted && focus == .copies
     hasOwnDatabase = focus != .elections && random.happens(.percent(50))
     let wideOpenings: [Opening?] =
-      leadership == .reported && restores && !hasFormerHosts
+      leadership == .reported && restores && !hasBasicHosts
       ? [.restoreDuringPromotion, nil] : [nil]
     opening = random.one(
       of: isWide || leadership == .recorded
-        ? wideOpenings : focus.openings(withFormerHosts: hasFormerHosts, at: level))
+        ? wideOpenings : focus.openings(withBasicHosts: hasBasicHosts, whileSplitting: isSplitting))
     aimedFaults =
       [.crash, .isolation, .isolation, .engineFailure] + (losesCopies ? [.lostCopy, .damage] : [])
     splitRefusal =
-      losesCopies && !hasFormerHosts
+      losesCopies && !hasBasicHosts
         && random.happens(.percent(opening == .lossDuringSplit ? 50 : 10))
       ? random.one(of: [.byHost, .byEngine]) : nil
     forcesInHaste =
-      leadership == .granted && restores && !hasFormerHosts && random.happens(.percent(15))
-    let isUpgrading = opening == nil && focus != .elections && random.happens(.percent(25))
-    hostsOfLastRelease = .percent(isUpgrading ? 50 : 0)
-    self.level = isUpgrading && random.happens(.percent(40)) ? min(level, 3) : level
+      leadership == .granted && restores && !hasBasicHosts && random.happens(.percent(15))
+    let lacksStamps = opening == nil && focus != .elections && random.happens(.percent(25))
+    hostsWithoutStamps = .percent(lacksStamps ? 50 : 0)
   }
 
   /// Every twelfth seed has some, and those seeds take the kinds in turn. A fifth has slow work.

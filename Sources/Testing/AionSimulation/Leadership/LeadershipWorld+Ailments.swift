@@ -79,7 +79,7 @@ extension LeadershipWorld {
     if ailing[process.node] == .objection || process.objectsUntil > now && phase == .faults {
       status.objection = "it is only for backups"
     }
-    // An engine of release 0.3.0 must get along with these.
+    // An engine that reports no health must get along with these.
     if scenario.ailments.allSatisfy({ [.brokenEngine, .hungDisk, .deadlock].contains($0) }) {
       status.followers = nil
     }

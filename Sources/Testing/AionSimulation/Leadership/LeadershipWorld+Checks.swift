@@ -143,7 +143,7 @@ extension LeadershipWorld {
       if let key = unknown.keys.min() { return "\(node) has \(key), and its table is gone" }
     }
     let mayHaveOrphans =
-      scenario.formerHosts.perMillion > 0
+      scenario.basicHosts.perMillion > 0
       || scenario.faults.contains {
         [.restore, .absentDisk, .secondProcess, .rollback, .clone].contains($0)
       }

@@ -87,7 +87,7 @@ extension LeadershipWorld {
 struct LateCopy {
   let shard: ShardKey
   let node: NodeID
-  let isOnFormerHost: Bool
+  let isOnBasicHost: Bool
   /// Whether it takes writes, and no list with it has reached the restored group.
   var isUnlistedLeader: Bool
 }
@@ -97,12 +97,12 @@ extension LeadershipWorld {
   func noteCreation(of key: ShardKey, on process: StoreProcess) {
     guard process.host.awaitsConfirmation || process.host.version > restoredAt,
       process.assigned[key]?.revision ?? .zero < restoredAt,
-      process.disk.inventory == nil || !state.snapshot.keepsCopies
+      process.disk.inventory == nil
     else { return }
     note("late copy", "\(key) on \(process.address)")
     lateCopies.append(
       LateCopy(
-        shard: key, node: process.node, isOnFormerHost: process.disk.inventory == nil,
+        shard: key, node: process.node, isOnBasicHost: process.disk.inventory == nil,
         isUnlistedLeader: process.assigned[key]?.duty == .lead))
     if !state.snapshot.awaitsConfirmation { checkLateCopies() }
   }
@@ -115,18 +115,18 @@ extension LeadershipWorld {
   }
 
   /// Runs when a restore is confirmed. It must have found the late copies, with one known limit
-  /// (Docs/Operating/Upgrading.md): a host of 0.3.0 may tell of one too late, or never. In an
+  /// (Docs/Operating/Upgrading.md): a basic host may tell of one too late, or never. In an
   /// opening it tells in time.
   func checkLateCopies() {
     for late in exchange(&lateCopies, with: []) {
       let key = late.shard
       let lacksSplit = state.snapshot.table(key.table) != nil && state.snapshot.shard(key) == nil
       let isPlaced =
-        state.snapshot.keepsCopies && state.snapshot.shard(key)?.placement(on: late.node) != nil
-      guard lacksSplit || late.isOnFormerHost && late.isUnlistedLeader && !isPlaced else {
+        state.snapshot.shard(key)?.placement(on: late.node) != nil
+      guard lacksSplit || late.isOnBasicHost && late.isUnlistedLeader && !isPlaced else {
         continue
       }
-      guard late.isOnFormerHost, phase != .opening else {
+      guard late.isOnBasicHost, phase != .opening else {
         return fail("an overlooked copy: the restore is confirmed without \(key)")
       }
       guard let table = disks[late.node]?.tables[key] else { continue }

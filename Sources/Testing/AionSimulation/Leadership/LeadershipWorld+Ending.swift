@@ -40,7 +40,7 @@ extension LeadershipWorld {
   private func inject(_ fault: LastingFault, on node: NodeID) {
     guard
       fault != .lostDisk || !scenario.faults.contains(.restore)
-        || scenario.formerHosts.perMillion == 0
+        || scenario.basicHosts.perMillion == 0
     else { return }
     note("lasting fault: \(fault)", "\(node)")
     switch fault {

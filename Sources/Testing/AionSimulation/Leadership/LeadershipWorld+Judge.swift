@@ -190,7 +190,7 @@ extension LeadershipWorld {
   /// A rollback of a disk is no excuse if the election has heard of a further voter.
   private func checkChoice(of node: NodeID, for key: ShardKey) {
     let catalog = state.snapshot
-    guard catalog.keepsCopies, let shard = catalog.hostedShard(key), shard.record.seal != nil,
+    guard let shard = catalog.hostedShard(key), shard.record.seal != nil,
       !hasTwoHistories(key.table)
     else { return }
     func position(of replica: ShardReplica) -> ReplicaPosition? {

@@ -45,8 +45,8 @@ extension LeadershipWorld {
 
   private func newDisk(for node: NodeID) -> StoreDisk {
     let disk = StoreDisk(DiskID(random.next() | 1))
-    if !random.happens(scenario.formerHosts) { disk.inventory = Inventory() }
-    disk.isOfLastRelease = random.happens(scenario.hostsOfLastRelease)
+    if !random.happens(scenario.basicHosts) { disk.inventory = Inventory() }
+    disk.lacksStamps = random.happens(scenario.hostsWithoutStamps)
     disks[node] = disk
     owners[disk.id] = node
     allDisks.append(disk)
@@ -218,8 +218,8 @@ extension LeadershipWorld {
   }
 
   private func transmit(_ request: HostRequest, of process: StoreProcess) {
-    var request = process.disk.inventory == nil ? request.ofFormerHost : request
-    for place in process.disk.isOfLastRelease ? (request.stored ?? []).indices : 0..<0 {
+    var request = process.disk.inventory == nil ? request.ofBasicHost : request
+    for place in process.disk.lacksStamps ? (request.stored ?? []).indices : 0..<0 {
       request.stored?[place].duty = nil
     }
     let isWitness = isWitness(process)
@@ -252,12 +252,12 @@ extension LeadershipWorld {
     guard var answer = try? result.get() else {
       return process.host.fail(request: sequence, at: time)
     }
-    let isReleased = process.disk.inventory == nil || process.disk.isOfLastRelease
-    if isReleased { answer = answer.ofReleasedHost }
-    if process.disk.inventory == nil { process.disk.adapt(forFormerHost: &answer) }
+    let isSimple = process.disk.inventory == nil || process.disk.lacksStamps
+    if isSimple { answer = answer.ofSimpleHost }
+    if process.disk.inventory == nil { process.disk.adapt(forBasicHost: &answer) }
     let before = process.host.version
     process.host.handle(answer, request: sequence, at: time)
-    if process.host.version > before, !isReleased { process.actedOn = catalog }
+    if process.host.version > before, !isSimple { process.actedOn = catalog }
     process.host.checkInvariants()
     checkLeases(of: process)
     guard answer.heartbeat.standing.isFinal else { return }

@@ -92,8 +92,7 @@ extension LeadershipWorld {
     let followers = shard.voters.filter { $0.role != .leader }.map(\.node)
     let lagging = followers.suffix(shard.voters.count / 2)
     let late = shard.voters.map(\.node).filter { $0 != followers[0] && !lagging.contains($0) }
-    guard let process = processes.first(where: { $0.node == followers[0] }),
-      process.disk.inventory == nil || state.snapshot.keepsCopies
+    guard let process = processes.first(where: { $0.node == followers[0] })
     else { return beginFaults() }
     after(.milliseconds(200)) { [self] in
       for node in lagging { restart(node, after: .milliseconds(310)) }

@@ -233,7 +233,7 @@ extension LeadershipWorld {
     let hasLostDisk = owners.contains { newest.contains($1) && disks[$1]?.id != $0 }
     // Without inventories or entries, force cannot tell which nodes have founded the group.
     let wasGuessed =
-      scenario.formerHosts.perMillion > 0 && hazards.contains { $0.table == key.table }
+      scenario.basicHosts.perMillion > 0 && hazards.contains { $0.table == key.table }
       && copies.allSatisfy { $0.rows.isEmpty }
     return copies.allSatisfy { $0.election == nil }
       && (hasLostDisk || wasGuessed || ledger.hasBreak(in: key.table)

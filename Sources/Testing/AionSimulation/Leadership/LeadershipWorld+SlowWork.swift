@@ -46,7 +46,7 @@ extension LeadershipWorld {
   }
 
   func slowCopies(on disk: StoreDisk) -> Set<ShardKey> {
-    guard scenario.opensSlowly, phase == .faults, disk.inventory != nil, !disk.isOfLastRelease
+    guard scenario.opensSlowly, phase == .faults, disk.inventory != nil, !disk.lacksStamps
     else { return [] }
     return Set((disk.store?.copies ?? []).map(\.shard).filter { _ in random.happens(.percent(50)) })
   }

@@ -36,7 +36,7 @@ extension LeadershipWorld {
   func dropTable(_ table: TableKey) {
     guard table != shards[0].key.table else { return }
     proposeAsClient(CommandBatch(.dropTable(table)))
-    guard scenario.leadership == .granted, state.snapshot.keepsCopies, random.happens(.percent(40))
+    guard scenario.leadership == .granted, random.happens(.percent(40))
     else { return }
     lastName += 1
     let again = CreateTableRequest(name: "t\(lastName)", database: database, id: table.relation)

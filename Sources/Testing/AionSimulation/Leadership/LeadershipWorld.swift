@@ -130,8 +130,8 @@ package final class LeadershipWorld {
 
   /// - Parameter play: Called once the first tables exist.
   private func run(until end: Moment, then play: @escaping () -> Void) {
-    apply(CommandBatch([.raiseFeatureLevel(to: scenario.level), .bootstrapDefault(owner: "aion")]))
-    if scenario.formerHosts.perMillion == 0 { backups = [(state.snapshot, cluster)] }
+    apply(CommandBatch([.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "aion")]))
+    if scenario.basicHosts.perMillion == 0 { backups = [(state.snapshot, cluster)] }
     if scenario.opening != nil || !scenario.ailments.isEmpty { phase = .opening }
     electLeader()
     for name in names { start(name) }

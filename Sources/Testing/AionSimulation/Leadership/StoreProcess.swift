@@ -11,7 +11,7 @@ final class StoreDisk {
   /// With reported leadership, in place of the records.
   var groups: [ShardKey: RaftCopy] = [:]
 
-  /// Nil while its host is of release 0.3.0.
+  /// Nil while its host is a basic one.
   var inventory: Inventory?
   /// The copies that have vanished or are damaged, until the host has them dropped.
   var spoiled: [ShardKey: CopyLoss] = [:]
@@ -21,8 +21,8 @@ final class StoreDisk {
   private(set) var vanished: [(shard: ShardKey, copy: ShardCopy)] = []
   /// The table of each copy.
   var tables: [ShardKey: TableIdentity] = [:]
-  /// Whether its host is of release 0.4.0, which knows no timelines and no stamps.
-  var isOfLastRelease = false
+  /// Whether its host knows no timelines and no stamps.
+  var lacksStamps = false
   /// The catalog of the last answer before its inventory was saved.
   var actedOn: ClusterSnapshot?
   /// The leader of this term has heard a later stamp than this old copy has.
@@ -43,13 +43,13 @@ final class StoreDisk {
     image.everVanished = everVanished
     image.forgetful = forgetful
     image.tables = tables
-    image.isOfLastRelease = isOfLastRelease
+    image.lacksStamps = lacksStamps
     image.actedOn = actedOn
     return image
   }
 
-  /// A host of release 0.3.0 keeps a copy for any assignment whose table is not newer.
-  func adapt(forFormerHost answer: inout HostAnswer) {
+  /// A basic host keeps a copy for any assignment whose table is not newer.
+  func adapt(forBasicHost answer: inout HostAnswer) {
     answer.mark = nil
     for (place, own) in answer.assignments.enumerated() {
       let isKept = tables[own.shard] != nil && own.tableCreated < tablesCreated[own.shard] ?? .zero
@@ -131,8 +131,8 @@ extension StoreNode {
 }
 
 extension HostAnswer {
-  /// Without the fields that the hosts of releases 0.3.0 and 0.4.0 skip.
-  var ofReleasedHost: HostAnswer {
+  /// Without the fields that basic hosts, and those without stamps, skip.
+  var ofSimpleHost: HostAnswer {
     var answer = self
     answer.mark?.point = nil
     answer.mark?.family = nil
@@ -143,8 +143,8 @@ extension HostAnswer {
 }
 
 extension HostRequest {
-  /// Without a mark and a stored inventory, the shipped host behaves as that of release 0.3.0.
-  var ofFormerHost: HostRequest {
+  /// Without a mark and a stored inventory, the shipped host behaves as a basic one.
+  var ofBasicHost: HostRequest {
     var request = self
     request.inventory = nil
     for place in reports.indices {

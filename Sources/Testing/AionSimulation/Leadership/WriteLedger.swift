@@ -12,8 +12,8 @@ struct WriteLedger {
     case lostCopies = "lost copies"
     case diskRollback = "unseen rollback of a disk"
     case logRollback = "unseen rollback of the log"
-    /// A host of release 0.3.0 has created a copy after its list for a restore.
-    case lateCopy = "late copy on 0.3.0"
+    /// A basic host has created a copy after its list for a restore.
+    case lateCopy = "late copy on a basic host"
   }
 
   struct Row: Hashable {

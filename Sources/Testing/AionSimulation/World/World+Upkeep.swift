@@ -18,7 +18,9 @@ struct Upkeep {
   var generator: SplitMix64
 
   /// The feature levels that the releases know.
-  static let levels = (0...FeatureLevel.newest.rawValue).map { FeatureLevel($0) }
+  static let levels = (FeatureLevel.floor.rawValue...FeatureLevel.newest.rawValue).map {
+    FeatureLevel($0)
+  }
 
   init(seed: UInt64) { generator = SplitMix64(seed: seed, concern: 25) }
 

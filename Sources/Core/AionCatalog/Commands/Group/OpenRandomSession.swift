@@ -60,11 +60,7 @@ extension Command {
   /// Whether it only opens or closes a client's session.
   package var isOfSession: Bool {
     if case .closeSession = self { return true }
-    return self == .openSession || isOfRandomSession
-  }
-
-  var isOfRandomSession: Bool {
-    if case .closeSession(let id) = self { return id.isRandom }
-    return if case .openRandomSession = self { true } else { false }
+    if case .openRandomSession = self { return true }
+    return self == .openSession
   }
 }

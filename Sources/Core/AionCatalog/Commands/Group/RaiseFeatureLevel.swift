@@ -1,4 +1,4 @@
-import AionModel
+package import AionModel
 import AionText
 import AionWire
 
@@ -31,5 +31,12 @@ struct RaiseFeatureLevel: CatalogCommand {
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     state.raiseFeatureLevel(to: level)
     return .done
+  }
+}
+
+extension CommandBatch {
+  /// The level that its first command raises the state to; the first level for any other batch.
+  package var raisedLevel: FeatureLevel {
+    if case .raiseFeatureLevel(let level)? = commands.first { level } else { .first }
   }
 }

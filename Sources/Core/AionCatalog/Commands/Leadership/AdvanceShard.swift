@@ -70,7 +70,6 @@ extension ClusterState {
     guard let shard = snapshot.hostedShard(step.shard), shard.record.revision == step.revision
     else { return }
     // Also if the guards forbid the step: a client without them would take it.
-    if shard.record.guards != .init() { snapshot.lastLaterRule = index }
     guard var change = snapshot.change(of: shard, by: step.action) else { return }
     if case .divide(let position) = step.action {
       guard case .split(let point)? = shard.record.goal,

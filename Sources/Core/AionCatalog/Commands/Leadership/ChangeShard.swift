@@ -127,7 +127,6 @@ extension ClusterState {
       placements != shard.shard.placements
     {
       placements = shard.shard.placements
-      snapshot.lastLaterRule = index
     }
     for new in wanted.placements where shard.replica(on: new.node) == nil {
       if shard.kind == .granted { try requireHost(on: new.node) }
@@ -148,7 +147,6 @@ extension ClusterState {
     let shard = ShardDescriptor(key: old.key, placements: placements)
     if shard != old.shard { put(shard) }
     // A cache of feature level 2 has no guards, and would replay this entry with another result.
-    if old.record.guards != .init() { snapshot.lastLaterRule = index }
     record.guards.prune(by: shard)
     if record.stage == .serving {
       if record.goal?.isReached(by: shard) == true { record.goal = nil }

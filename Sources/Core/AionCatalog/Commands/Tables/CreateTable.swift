@@ -202,7 +202,6 @@ extension ClusterState {
           key: shard.key, revision: index, stage: .sealed(GrantEpoch(index.rawValue), .majority),
           guards: CopyGuards(foreignLease: lease)))
     }
-    snapshot.lastLaterRule = index
   }
 }
 
