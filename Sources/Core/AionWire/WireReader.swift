@@ -12,16 +12,16 @@
 /// allocates anything. Every error has its offset. A reader borrows the bytes of its buffer and
 /// must not outlive it, which `WireReader.reading` ensures.
 @frozen
-public struct WireReader {
+package struct WireReader {
   /// How deeply messages may be nested. Ours are nested up to six levels.
-  public static let maximumDepth = 32
+  package static let maximumDepth = 32
 
   /// A field's number, its wire type, and the offset of its tag.
   @frozen
-  public struct Field: Sendable {
-    public var number: UInt32
-    public var type: WireType
-    public var offset: Int
+  package struct Field: Sendable {
+    package var number: UInt32
+    package var type: WireType
+    package var offset: Int
 
     @inlinable
     init(number: UInt32, type: WireType, offset: Int) {
@@ -46,13 +46,13 @@ public struct WireReader {
 
   /// A reader over memory that the caller keeps valid while the reader is in use.
   @inlinable
-  public init(unsafe buffer: UnsafeRawBufferPointer) {
+  package init(unsafe buffer: UnsafeRawBufferPointer) {
     self.init(buffer: buffer, position: 0, end: buffer.count, depth: 0)
   }
 
   /// Runs `body` with a reader over `bytes`.
   @inlinable
-  public static func reading<Result, Failure: Error>(
+  package static func reading<Result, Failure: Error>(
     _ bytes: [UInt8], _ body: (inout WireReader) throws(Failure) -> Result
   ) throws(Failure) -> Result {
     let outcome = bytes.withUnsafeBytes { (raw) -> Swift.Result<Result, Failure> in
@@ -64,15 +64,15 @@ public struct WireReader {
 
   /// Bytes from the start of the outermost buffer.
   @inlinable
-  public var offset: Int { position }
+  package var offset: Int { position }
 
   /// Whether all fields of this message were read.
   @inlinable
-  public var isAtEnd: Bool { position == end }
+  package var isAtEnd: Bool { position == end }
 
   /// The next field's tag, or nil at the end of the message.
   @inlinable
-  public mutating func next() throws(WireError) -> Field? {
+  package mutating func next() throws(WireError) -> Field? {
     guard position < end else { return nil }
     let offset = position
     let tag = try rawVarint()
@@ -88,7 +88,7 @@ public struct WireReader {
 
   /// Skips a field that this version does not know.
   @inlinable
-  public mutating func skip(_ field: Field) throws(WireError) {
+  package mutating func skip(_ field: Field) throws(WireError) {
     switch field.type {
     case .varint: _ = try rawVarint()
     case .fixed64: try advance(8)
@@ -104,49 +104,49 @@ public struct WireReader {
 /// wire type, ends early, or has a value outside the range of the type.
 extension WireReader {
   @inlinable
-  public mutating func uint64(_ field: Field) throws(WireError) -> UInt64 {
+  package mutating func uint64(_ field: Field) throws(WireError) -> UInt64 {
     try expect(.varint, field)
     return try rawVarint()
   }
 
   @inlinable
-  public mutating func uint32(_ field: Field) throws(WireError) -> UInt32 {
+  package mutating func uint32(_ field: Field) throws(WireError) -> UInt32 {
     let value = try uint64(field)
     guard let narrow = UInt32(exactly: value) else { throw outOfRange(field) }
     return narrow
   }
 
   @inlinable
-  public mutating func bool(_ field: Field) throws(WireError) -> Bool {
+  package mutating func bool(_ field: Field) throws(WireError) -> Bool {
     try uint64(field) != 0
   }
 
   @inlinable
-  public mutating func sint(_ field: Field) throws(WireError) -> Int64 {
+  package mutating func sint(_ field: Field) throws(WireError) -> Int64 {
     let raw = try uint64(field)
     return Int64(bitPattern: raw >> 1) ^ -Int64(bitPattern: raw & 1)
   }
 
   @inlinable
-  public mutating func fixed64(_ field: Field) throws(WireError) -> UInt64 {
+  package mutating func fixed64(_ field: Field) throws(WireError) -> UInt64 {
     try expect(.fixed64, field)
     return try littleEndian(UInt64.self)
   }
 
   @inlinable
-  public mutating func fixed32(_ field: Field) throws(WireError) -> UInt32 {
+  package mutating func fixed32(_ field: Field) throws(WireError) -> UInt32 {
     try expect(.fixed32, field)
     return try littleEndian(UInt32.self)
   }
 
   @inlinable
-  public mutating func string(_ field: Field) throws(WireError) -> String {
+  package mutating func string(_ field: Field) throws(WireError) -> String {
     let range = try lengthDelimited(field)
     return try text(in: range)
   }
 
   @inlinable
-  public mutating func bytes(_ field: Field) throws(WireError) -> [UInt8] {
+  package mutating func bytes(_ field: Field) throws(WireError) -> [UInt8] {
     let range = try lengthDelimited(field)
     return [UInt8](buffer[range])
   }
@@ -155,14 +155,14 @@ extension WireReader {
   ///
   /// The slice borrows the reader's buffer.
   @inlinable
-  public mutating func borrowedBytes(_ field: Field) throws(WireError) -> UnsafeRawBufferPointer {
+  package mutating func borrowedBytes(_ field: Field) throws(WireError) -> UnsafeRawBufferPointer {
     let range = try lengthDelimited(field)
     return UnsafeRawBufferPointer(rebasing: buffer[range])
   }
 
   /// A reader over a nested message; this reader moves past it.
   @inlinable
-  public mutating func message(_ field: Field) throws(WireError) -> WireReader {
+  package mutating func message(_ field: Field) throws(WireError) -> WireReader {
     guard depth < Self.maximumDepth else { throw WireError(.nestingTooDeep, at: field.offset) }
     let range = try lengthDelimited(field)
     return WireReader(
@@ -171,13 +171,13 @@ extension WireReader {
 
   /// The error for a value of `field` that its meaning does not allow.
   @inlinable
-  public func outOfRange(_ field: Field) -> WireError {
+  package func outOfRange(_ field: Field) -> WireError {
     WireError(.valueOutOfRange(field: field.number), at: field.offset)
   }
 
   /// The error for a message that ends without a field it needs.
   @inlinable
-  public func missing(_ field: UInt32) -> WireError {
+  package func missing(_ field: UInt32) -> WireError {
     WireError(.missingField(field), at: position)
   }
 }

@@ -15,14 +15,14 @@ import AionFiles
 #endif
 
 /// An output file that a person has named.
-public enum NamedFile {
+package enum NamedFile {
   /// Replaces the file atomically and durably. A path that is no regular file, such as `/dev/null`
   /// or a pipe, is written to instead.
   ///
   /// - Parameter isSecret: Whether only the owner may read a new file, whatever the permissions of
   ///   the old one were.
   /// - Throws: `NamedFileFault`.
-  public static func write(_ bytes: [UInt8], to path: String, isSecret: Bool = false) throws {
+  package static func write(_ bytes: [UInt8], to path: String, isSecret: Bool = false) throws {
     try write(chunks: CollectionOfOne(bytes), to: path, isSecret: isSecret)
   }
 
@@ -89,9 +89,9 @@ public enum NamedFile {
 }
 
 /// The reason why a file was not written completely.
-public struct NamedFileFault: Error, Equatable, CustomStringConvertible {
-  public let path: String
-  public let failure: OutputFailure
+package struct NamedFileFault: Error, Equatable, CustomStringConvertible {
+  package let path: String
+  package let failure: OutputFailure
 
-  public var description: String { "cannot write \(path): \(failure)" }
+  package var description: String { "cannot write \(path): \(failure)" }
 }

@@ -9,14 +9,14 @@ import AionFiles
 #endif
 
 /// The reason why output was not written.
-public struct OutputFailure: Error, Hashable, Sendable, CustomStringConvertible {
+package struct OutputFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// The system's `errno`, such as `ENOSPC`.
-  public let number: Int32
+  package let number: Int32
 
   package init(_ number: Int32) { self.number = number }
 
   /// Whether the process at the other end of a pipe has ended.
   var isReaderGone: Bool { number == EPIPE }
 
-  public var description: String { SystemError(number).description }
+  package var description: String { SystemError(number).description }
 }

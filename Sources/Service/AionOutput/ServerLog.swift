@@ -12,9 +12,9 @@ import Synchronization
 ///
 /// The server continues when the reader of its log ends or hangs, or when the disk is full. It then
 /// drops the lines that cannot be written.
-public final class ServerLog: Sendable {
+package final class ServerLog: Sendable {
   /// The log of this process.
-  public static let standard = ServerLog(STDERR_FILENO)
+  package static let standard = ServerLog(STDERR_FILENO)
 
   private let descriptor: Int32
   private let hasHungReader = Mutex(false)
@@ -26,7 +26,7 @@ public final class ServerLog: Sendable {
   package init(_ descriptor: Int32) { self.descriptor = descriptor }
 
   /// - Parameter line: Includes the line terminator.
-  public func write(_ line: String) {
+  package func write(_ line: String) {
     hasHungReader.withLock { hasHungReader in
       let file = OpenFile(descriptor, timeout: hasHungReader ? 0 : Self.timeout)
       do throws(OutputFailure) {

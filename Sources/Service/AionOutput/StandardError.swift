@@ -9,11 +9,11 @@ import Synchronization
 #endif
 
 /// The standard error of a program, written by any thread. Text that cannot be written is dropped.
-public enum StandardError {
+package enum StandardError {
   private static let lock = Mutex(())
 
   /// Writes a text and its terminator without interruption by other threads.
-  public static func print(_ text: String, terminator: String = "\n") {
+  package static func print(_ text: String, terminator: String = "\n") {
     let text = terminator == "\n" ? JSONMessages.line(text) : text
     lock.withLock { _ in try? OpenFile(STDERR_FILENO).writeAll(Array((text + terminator).utf8)) }
   }

@@ -13,7 +13,7 @@ import Synchronization
 /// A program whose output is lost ends: silently if the reader has ended, as in `… | head`,
 /// otherwise with a message on standard error and the code 74 (`EX_IOERR`). It ends with `exit`, so
 /// cleanup needs `atexit`; `defer` does not run.
-public enum StandardOutput {
+package enum StandardOutput {
   /// Guards the output, and says whether there has been any.
   private static let lock = Mutex(false)
 
@@ -27,12 +27,12 @@ public enum StandardOutput {
   }()
 
   /// Writes a text and its terminator without interruption by other threads.
-  public static func print(_ text: String, terminator: String = "\n") {
+  package static func print(_ text: String, terminator: String = "\n") {
     write(Array((text + terminator).utf8))
   }
 
   /// Writes bytes without interruption by other threads.
-  public static func write(_ bytes: [UInt8]) {
+  package static func write(_ bytes: [UInt8]) {
     lock.withLock { isUsed in
       isUsed = true
       do throws(OutputFailure) { try OpenFile(STDOUT_FILENO).writeAll(bytes) } catch {
@@ -44,7 +44,7 @@ public enum StandardOutput {
 
   /// Ends the program as `write` does if the reader has ended. For a program that waits for
   /// something to write.
-  public static func endIfReaderIsGone() {
+  package static func endIfReaderIsGone() {
     var file = pollfd(fd: STDOUT_FILENO, events: 0, revents: 0)
     guard poll(&file, 1, 0) > 0, file.revents & Int16(POLLERR) != 0 else { return }
     exit(exitCode(explaining: OutputFailure(EPIPE)))

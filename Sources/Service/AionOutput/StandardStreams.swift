@@ -7,12 +7,12 @@
 #endif
 
 /// The three files that a process has when it starts.
-public enum StandardStreams {
+package enum StandardStreams {
   /// Prepares the standard streams; every program calls this first.
   ///
   /// A write to a reader that has ended then fails, instead of raising a signal. The signal would
   /// end a server, or leave behind processes that a program has started.
-  public static func prepare() {
+  package static func prepare() {
     keepNumbers()
     signal(SIGPIPE, SIG_IGN)
     atexit { StandardStreams.checkBuffered() }

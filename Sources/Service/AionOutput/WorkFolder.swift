@@ -16,8 +16,8 @@ import AionFiles
 
 /// A folder that a program makes for its files and may remove. A file that the program writes first
 /// marks it.
-public final class WorkFolder {
-  public let path: String
+package final class WorkFolder {
+  package let path: String
   /// Locked while the folder is in use.
   private let mark: Int32
 
@@ -26,7 +26,7 @@ public final class WorkFolder {
   /// - Parameters:
   ///   - isOwn: Whether everything at this path belongs to the program, marked or not.
   /// - Throws: `WorkFolderFault`; then nothing has changed.
-  public init(at path: String, of program: String, isOwn: Bool = false) throws {
+  package init(at path: String, of program: String, isOwn: Bool = false) throws {
     self.path = path
     let files = FileManager.default
     try files.createDirectory(atPath: path, withIntermediateDirectories: true)
@@ -43,7 +43,7 @@ public final class WorkFolder {
   deinit { close(mark) }
 
   /// Removes the folder and its content.
-  public func remove() { try? FileManager.default.removeItem(atPath: path) }
+  package func remove() { try? FileManager.default.removeItem(atPath: path) }
 
   private static func lock(_ file: String) throws -> Int32 {
     let descriptor = open(file, O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
@@ -72,12 +72,12 @@ public final class WorkFolder {
 }
 
 /// The reason why a program does not use a folder.
-public enum WorkFolderFault: Error, Equatable, CustomStringConvertible {
+package enum WorkFolderFault: Error, Equatable, CustomStringConvertible {
   case foreign(path: String, program: String)
   case inUse(path: String)
   case system(path: String, OutputFailure)
 
-  public var description: String {
+  package var description: String {
     switch self {
     case .foreign(let path, let program):
       "\(path) holds files that \(program) did not make, and they are not removed; name another "

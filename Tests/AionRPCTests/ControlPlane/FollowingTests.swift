@@ -8,9 +8,11 @@ import Testing
 @Suite("A follower of changes notices a member that hears nothing", .timeLimit(.minutes(5)))
 struct FollowingTests {
   /// A member whose state a leader confirmed at some time.
-  private struct Member: ControlPlaneService, MemberService {
+  private struct Member: ControlPlaneService {
     let base: SharedReplica
     let age: Duration?
+    let pins = PinnedStates()
+    let asLeader: (any LeaderService)? = nil
 
     var contact: MemberContact? { MemberContact(applied: base.plane.snapshot.applied, age: age) }
 
@@ -24,8 +26,8 @@ struct FollowingTests {
       try await base.snapshot(freshness)
     }
 
-    func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-      try await base.changes(from: index)
+    func watch(_ interest: Interest, from index: LogIndex) throws(ClusterError) -> ChangeWatch {
+      try base.watch(interest, from: index)
     }
   }
 

@@ -11,7 +11,6 @@ final class SharedPlane: Sendable {
     var state = ClusterState()
     /// The proposal time of the next changes; the epoch if it is to be unknown.
     var time = WallTime.epoch
-    var history: ChangeHistory
     var leader: ReplicaID? = 1
     var addresses: [ReplicaID: String] = [:]
     var waiting: [CheckedContinuation<Void, Never>] = []
@@ -44,11 +43,12 @@ final class SharedPlane: Sendable {
   typealias Claim = @Sendable (inout ServiceStatus) -> Void
 
   let cluster: ClusterID
-  private let contents: Mutex<Contents>
+  let feed: ChangeFeed
+  private let contents = Mutex(Contents())
 
   init(historyLimit: Int = 65_536, cluster: ClusterID = 7) {
     self.cluster = cluster
-    contents = Mutex(Contents(history: ChangeHistory(after: .zero, limit: historyLimit)))
+    feed = ChangeFeed(after: .zero, limit: historyLimit)
   }
 
   var snapshot: ClusterSnapshot { contents.withLock { $0.state.snapshot } }
@@ -146,10 +146,8 @@ final class SharedPlane: Sendable {
     let (outcome, waiting) = contents.withLock { contents in
       let index = contents.state.snapshot.applied.next
       let outcome = contents.state.apply(batch, at: index)
-      if var change = contents.state.change(by: batch, at: index, to: outcome) {
-        change.proposedAt = contents.time
-        contents.history.append(change)
-      }
+      let changes = contents.state.change(by: batch, at: index, to: outcome).map { [$0] } ?? []
+      feed.publish(changes, encoded: [batch.encoded()], times: [contents.time], through: index)
       defer { contents.waiting = [] }
       return (outcome, contents.waiting)
     }
@@ -194,20 +192,6 @@ final class SharedPlane: Sendable {
     }
   }
 
-  func page(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    while true {
-      let (changes, applied) = try contents.withLock { contents throws(ClusterError) in
-        (try contents.history.changes(from: index, limit: 16), contents.state.snapshot.applied)
-      }
-      if let last = changes.last {
-        return ChangePage(
-          changes: Array(changes), through: changes.count < 16 ? applied : last.index)
-      }
-      if applied >= index { return ChangePage(changes: [], through: applied) }
-      try await untilMore(than: applied)
-    }
-  }
-
   fileprivate func snapshot(atLeast index: LogIndex) async throws(ClusterError) -> ClusterSnapshot {
     while true {
       let snapshot = snapshot
@@ -218,10 +202,12 @@ final class SharedPlane: Sendable {
 }
 
 /// One of the members.
-struct SharedReplica: ControlPlaneService, PinningService {
+struct SharedReplica: ControlPlaneService {
   let plane: SharedPlane
   let replica: ReplicaID
   var pins = PinnedStates()
+  var contact: MemberContact? { nil }
+  var asLeader: (any LeaderService)? { nil }
 
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard plane.leader == replica else { throw plane.refusal() }
@@ -252,8 +238,12 @@ struct SharedReplica: ControlPlaneService, PinningService {
     }
   }
 
-  func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    try await plane.page(from: index)
+  func watch(_ interest: Interest, from index: LogIndex) throws(ClusterError) -> ChangeWatch {
+    try WatcherQuota(limit: 1).watch(interest, from: index, in: plane.feed)
+  }
+
+  func forceRemoval(of replica: ReplicaID) throws(ClusterError) {
+    throw .membershipRefused(.notAMember(9))
   }
 
   func status() async -> ServiceStatus {

@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 
 /// A process that records messages, and answers requests as the test specifies.
-final class TestHost: Host, FoundedHost {
+final class TestHost: Host {
   typealias Service =
     @Sendable (Request, ClientIdentity, ItemStream) async -> Response
 
@@ -17,6 +17,7 @@ final class TestHost: Host, FoundedHost {
   let cluster: ClusterID
   let identity: PeerIdentity
   let foundingMarks: FoundingMarks?
+  let settings: SettingDigests = [:]
   private let service: Service
   /// Envelopes in the order in which they came.
   let heard: AsyncStream<Heard>
@@ -57,6 +58,7 @@ final class TestHost: Host, FoundedHost {
     known.withLock { $0.values.sorted { $0.replica < $1.replica } }
   }
 
+  func met(_ peer: ReplicaID, with settings: SettingDigests) {}
   func met(_ peer: PeerIdentity) { known.withLock { $0[peer.replica] = peer } }
 
   func heard(of peer: PeerIdentity) { met(peer) }

@@ -52,12 +52,12 @@ extension ClusterState {
   /// - Returns: false if the outcome is another one here. Then this was not the state before the
   ///   change, or a change in between is missing.
   /// - Precondition: The change's index is above every index applied so far.
-  public mutating func apply(_ change: Change) -> Bool {
+  package mutating func apply(_ change: Change) -> Bool {
     apply(change.batch, at: change.index) == change.outcome && wasChanged
   }
 
   /// The change to publish for the batch that was applied last; nil if the batch changed nothing.
-  public func change(
+  package func change(
     by batch: CommandBatch, at index: LogIndex, to outcome: BatchOutcome
   ) -> Change? {
     guard wasChanged else { return nil }

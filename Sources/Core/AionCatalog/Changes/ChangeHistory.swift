@@ -1,10 +1,9 @@
-public import AionModel
+package import AionModel
 
 /// The latest changes, for subscribers that have fallen behind.
 ///
 /// Both the number of commands and their size are limited. The oldest changes are dropped first.
-@_documentation(visibility: internal)
-public struct ChangeHistory: Sendable {
+package struct ChangeHistory: Sendable {
   private struct Slot: Sendable {
     var index = LogIndex.zero
     var proposedAt = WallTime.epoch
@@ -25,9 +24,9 @@ public struct ChangeHistory: Sendable {
   }
 
   /// The history has all changes from this index on.
-  public private(set) var start: LogIndex
+  package private(set) var start: LogIndex
   /// The number of changes that are kept.
-  public private(set) var count = 0
+  package private(set) var count = 0
   /// A ring whose size is a power of two. The oldest change is at `head`.
   private var slots = [Slot()]
   private var head = 0
@@ -48,7 +47,7 @@ public struct ChangeHistory: Sendable {
   ///   - index: The last index that the state includes. The history begins with the one after it.
   ///   - limit: The maximum number of commands.
   ///   - size: The maximum total size when encoded. The newest change is always kept.
-  public init(
+  package init(
     after index: LogIndex, limit: Int = 65_536, size: ByteCount = .mebibytes(16)
   ) {
     start = index.next
@@ -61,7 +60,7 @@ public struct ChangeHistory: Sendable {
   ///
   /// - Parameter encodedSize: The encoded size of the change's batch.
   /// - Precondition: The change's index is above the indexes of all earlier changes.
-  public mutating func append(_ change: consuming Change, encodedSize: ByteCount = .zero) {
+  package mutating func append(_ change: consuming Change, encodedSize: ByteCount = .zero) {
     let (index, commands) = (change.index, change.batch.commands.count)
     let summary = change.summary
     guard makeRoom(at: index, commands: commands, size: encodedSize, summary.size) else { return }
@@ -95,7 +94,7 @@ public struct ChangeHistory: Sendable {
   /// The first changes at `index` and after it, at most `limit`.
   ///
   /// - Throws: `compacted` if some of them may be dropped already.
-  public func changes(
+  package func changes(
     from index: LogIndex, limit: Int = .max
   ) throws(ClusterError) -> ArraySlice<Change> {
     try kept(from: index, limit: limit).decoded()[...]

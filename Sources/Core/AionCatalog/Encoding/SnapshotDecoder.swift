@@ -1,5 +1,5 @@
-public import AionModel
-public import AionWire
+package import AionModel
+package import AionWire
 
 /// Decodes the output of `SnapshotEncoder`, chunk by chunk, in O(n).
 ///
@@ -9,8 +9,7 @@ public import AionWire
 ///
 /// It refuses impossible states: records out of order, duplicate records or names, and invalid
 /// placements. The caller has to compare the digest of the result with the stored one.
-@_documentation(visibility: internal)
-public struct SnapshotDecoder: Sendable {
+package struct SnapshotDecoder: Sendable {
   /// The records that the result has. The others are decoded all the same, and count in its digest.
   package enum Kept: Sendable {
     case all, allButKeys, nothing
@@ -32,10 +31,10 @@ public struct SnapshotDecoder: Sendable {
   private var scratch = WireWriter(reservingCapacity: 512)
 
   /// A decoder for one snapshot.
-  public init() {}
+  package init() {}
 
   /// Decodes complete records. After an error the decoder cannot be used any more.
-  public mutating func read(_ chunk: [UInt8]) throws(WireError) {
+  package mutating func read(_ chunk: [UInt8]) throws(WireError) {
     try read(chunk, shards: kept == .nothing ? nil : shardChunks.read(chunk))
   }
 
@@ -53,7 +52,7 @@ public struct SnapshotDecoder: Sendable {
   /// - Parameter index: The log index of the snapshot.
   /// - Throws: `missingField` if the counters are missing; `valueOutOfRange` if a counter would let
   ///   an id be assigned again.
-  public mutating func finish(
+  package mutating func finish(
     appliedThrough index: LogIndex
   ) throws(WireError) -> ClusterSnapshot {
     snapshot.applied = index

@@ -1,4 +1,4 @@
-public import AionWire
+package import AionWire
 
 /// Encodes a snapshot as an `aion.v1.SnapshotFile`, chunk by chunk.
 ///
@@ -8,22 +8,21 @@ public import AionWire
 /// Equal states give equal bytes: first the counters, then each kind of record in the order of its
 /// keys. Each chunk has complete records, and all chunks together are one message. The memory that
 /// a chunk takes does not depend on the size of the state.
-@_documentation(visibility: internal)
-public struct SnapshotEncoder: Sendable {
+package struct SnapshotEncoder: Sendable {
   private let snapshot: ClusterSnapshot
   /// The kinds that are not complete yet, and the rank of the next record of the first one.
   private var kinds = ClusterSnapshot.recordKinds[...]
   private var rank = 0
   /// The number of records so far. The counters count as one.
-  public private(set) var recordCount = 0
+  package private(set) var recordCount = 0
 
   /// An encoder at the first record of `snapshot`. It keeps that version in memory.
-  public init(_ snapshot: ClusterSnapshot) { self.snapshot = snapshot }
+  package init(_ snapshot: ClusterSnapshot) { self.snapshot = snapshot }
 
   /// Appends records until `writer` has at least `limit` bytes or no record is left.
   ///
   /// - Returns: false if there was nothing left to append.
-  public mutating func fill(_ writer: inout WireWriter, upTo limit: Int) -> Bool {
+  package mutating func fill(_ writer: inout WireWriter, upTo limit: Int) -> Bool {
     let start = writer.count
     while writer.count < limit {
       guard recordCount > 0 else {

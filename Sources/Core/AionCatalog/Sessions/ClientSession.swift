@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 
 /// The client's side of a session. It assigns sequence numbers, keeps the numbers of unanswered
 /// writes, and tells which errors permit a retry. It is a value and sends nothing itself.
@@ -7,27 +7,26 @@ public import AionModel
 ///     batch.stamp = session.stamp(sequence)      // anew for each attempt
 ///     … send it until there is an answer: `ClientSession.retry(after:)` …
 ///     session.end(sequence)
-@_documentation(visibility: internal)
-public struct ClientSession: Hashable, Sendable {
+package struct ClientSession: Hashable, Sendable {
   /// The id that `openSession` returned.
-  public let id: SessionID
+  package let id: SessionID
   private var next = SequenceNumber.first
   /// The numbers of the writes that have begun and not ended, in ascending order.
   private var open: [SequenceNumber] = []
 
-  public init(id: SessionID) { self.id = id }
+  package init(id: SessionID) { self.id = id }
 
   /// All writes with lower numbers have been answered.
-  public var answeredBelow: SequenceNumber { open.first ?? next }
+  package var answeredBelow: SequenceNumber { open.first ?? next }
 
   /// The number of writes that have begun and not ended.
-  public var unansweredCount: Int { open.count }
+  package var unansweredCount: Int { open.count }
 
   /// Begins a write.
   ///
   /// - Throws: `busy` if the oldest unanswered write is `Limits.unansweredPerSession` writes old.
   ///   The state keeps no more outcomes than that.
-  public mutating func begin() throws(ClusterError) -> SequenceNumber {
+  package mutating func begin() throws(ClusterError) -> SequenceNumber {
     guard next.rawValue - answeredBelow.rawValue < Limits.unansweredPerSession else {
       throw .busy(.queueFull(limit: Limits.unansweredPerSession))
     }
@@ -39,13 +38,13 @@ public struct ClientSession: Hashable, Sendable {
   /// The stamp for one attempt at a write.
   ///
   /// - Precondition: The write was begun and not ended.
-  public func stamp(_ sequence: SequenceNumber) -> SessionStamp {
+  package func stamp(_ sequence: SequenceNumber) -> SessionStamp {
     precondition(place(of: sequence) != nil, "\(sequence) is not among the unanswered \(open)")
     return SessionStamp(session: id, sequence: sequence, answeredBelow: answeredBelow)
   }
 
   /// Ends a write, because it was answered or because the client has given it up.
-  public mutating func end(_ sequence: SequenceNumber) {
+  package mutating func end(_ sequence: SequenceNumber) {
     if let place = place(of: sequence) { open.remove(at: place) }
   }
 
@@ -62,7 +61,7 @@ public struct ClientSession: Hashable, Sendable {
 
 extension ClientSession {
   /// Whether and how to retry a write after a failed attempt.
-  public enum Retry: Hashable, Sendable {
+  package enum Retry: Hashable, Sendable {
     /// Do not retry: the error is final.
     case never
     /// Retry with the same stamp after a pause: the write had no effect, or its outcome is not
@@ -76,7 +75,7 @@ extension ClientSession {
   }
 
   /// How to retry after an error. A retry with the same stamp is safe until the session expires.
-  public static func retry(after error: ClusterError) -> Retry {
+  package static func retry(after error: ClusterError) -> Retry {
     switch error {
     case .outcomeUnknown, .busy, .limitExceeded(.unansweredPerSession, _, _),
       .limitExceeded(.unansweredOutcomesLength, _, _):

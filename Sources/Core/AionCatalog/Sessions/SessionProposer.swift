@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 import Synchronization
 
 /// Makes the writes of another proposer apply exactly once. It puts a stamp on each write, and
@@ -10,15 +10,15 @@ import Synchronization
 /// It opens a session with the first write, and a new one when that session has expired. Any number
 /// of tasks may use it at the same time. The other proposer answers the reads. They come after
 /// the writes that it has given up, which an empty batch under the same stamp settles.
-public final class SessionProposer<Base: CommandProposer>: CommandProposer, ControlPlane,
+package final class SessionProposer<Base: CommandProposer>: CommandProposer, ControlPlane,
   ClusterCatalog, TxnCoordinator
 {
   /// A failed attempt that is about to be repeated.
-  public struct Attempt: Hashable, Sendable {
+  package struct Attempt: Hashable, Sendable {
     /// The number of attempts so far: 1, 2, …
-    public var number: Int
+    package var number: Int
     /// The error of the last attempt.
-    public var error: ClusterError
+    package var error: ClusterError
   }
 
   /// An attempt to open a session.
@@ -35,7 +35,7 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
   }
 
   /// The proposer that receives the batches.
-  public let base: Base
+  package let base: Base
   let pause: @Sendable (Attempt) async -> Bool
   private let wait: Wait
   private let state = Mutex(State())
@@ -43,7 +43,7 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
 
   /// - Parameter pause: Waits before the next attempt. If it returns false, there is no further
   ///   attempt, and the caller gets the last error.
-  public convenience init(_ base: Base, pause: @escaping @Sendable (Attempt) async -> Bool) {
+  package convenience init(_ base: Base, pause: @escaping @Sendable (Attempt) async -> Bool) {
     self.init(base, pause: pause, wait: { opening, _ in await opening.value })
   }
 
@@ -57,19 +57,19 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
   }
 
   /// The clock of the other proposer.
-  public var now: WallTime { base.now }
+  package var now: WallTime { base.now }
 
   /// The other proposer.
-  public var wrappedPlane: (any CommandProposer)? { base }
+  package var wrappedPlane: (any CommandProposer)? { base }
 
   /// The current session; nil before the first write.
-  public var session: SessionID? { state.withLock { $0.session?.id } }
+  package var session: SessionID? { state.withLock { $0.session?.id } }
 
   /// Not for use outside this package.
-  public var _parts: _PlaneParts { _PlaneParts(settler: self) }
+  package var _parts: _PlaneParts { _PlaneParts(settler: self) }
 
   /// Reads through the other proposer, once and without a session.
-  public func read<Answer: Sendable>(
+  package func read<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) async throws(ClusterError) -> Answer {
     if hasUnsettledWrites { try await settle(before: .ofClosure) }
@@ -77,7 +77,7 @@ public final class SessionProposer<Base: CommandProposer>: CommandProposer, Cont
   }
 
   /// The state of the other proposer.
-  public func snapshot() async throws(ClusterError) -> ClusterSnapshot {
+  package func snapshot() async throws(ClusterError) -> ClusterSnapshot {
     try await base.snapshot()
   }
 }
@@ -90,7 +90,7 @@ extension SessionProposer {
   ///
   /// - Throws: The refusal of the state machine, or the error of the last attempt. `outcomeUnknown`
   ///   if an attempt may have taken effect and there is no answer.
-  public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+  package func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard batch.stamp == nil else { return try await base.propose(batch) }
     var progress = Progress()
     return try await write(batch, &progress)
@@ -155,7 +155,7 @@ extension SessionProposer {
   /// Closes the session. Otherwise the state keeps it until it has to make room for newer ones.
   ///
   /// - Throws: As `propose`.
-  public func closeSession() async throws(ClusterError) {
+  package func closeSession() async throws(ClusterError) {
     let closed = state.withLock { state in
       defer { state.session = nil }
       return state.session?.id
@@ -304,7 +304,7 @@ extension ClusterError {
 }
 
 extension SessionProposer: ChangeSource where Base: ChangeSource {
-  public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
+  package func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     try await base.changePage(from: index)
   }
 }

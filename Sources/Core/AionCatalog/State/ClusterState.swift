@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 import AionWire
 
 /// The replicated state machine. It applies the commands of the log in order, with the same effect
@@ -13,10 +13,9 @@ import AionWire
 /// known. If entries 8 and 9 both create the database `shop`, every member applies 8 and refuses 9.
 /// A refused command changes nothing, and neither do the other commands of its batch. The rules are
 /// in Docs/Reference/Semantics.md.
-@_documentation(visibility: internal)
-public struct ClusterState: Sendable {
+package struct ClusterState: Sendable {
   /// The current state. While a copy of it exists, a change copies the tree nodes that it touches.
-  public internal(set) var snapshot: ClusterSnapshot
+  package internal(set) var snapshot: ClusterSnapshot
 
   var effects = Effects()
   /// A buffer for encoding records into the digest. It is reused to save allocations.
@@ -32,7 +31,7 @@ public struct ClusterState: Sendable {
   }
 
   /// - Parameter snapshot: The initial state; by default an empty one.
-  public init(_ snapshot: ClusterSnapshot = ClusterSnapshot()) {
+  package init(_ snapshot: ClusterSnapshot = ClusterSnapshot()) {
     self.snapshot = snapshot
     if snapshot.shardRemovals == nil {
       self.snapshot.shardRemovals = ShardRemovals(after: snapshot.catalogVersion)
@@ -45,7 +44,7 @@ public struct ClusterState: Sendable {
   /// - Returns: The outcomes of the commands, or the refusal of the whole batch.
   /// - Precondition: `index` is above every index applied so far.
   @discardableResult
-  public mutating func apply(
+  package mutating func apply(
     _ batch: CommandBatch, at index: LogIndex
   ) -> BatchOutcome {
     advance(to: index)
@@ -55,7 +54,7 @@ public struct ClusterState: Sendable {
 
   /// Whether the last batch changed the state. A refused batch with a stamp can change it, too,
   /// because its session stores the refusal. A duplicate changes nothing.
-  public var wasChanged: Bool { effects.changedRecords }
+  package var wasChanged: Bool { effects.changedRecords }
 
   /// The index of the entry that is being applied.
   var index: LogIndex { snapshot.applied }
@@ -85,7 +84,7 @@ public struct ClusterState: Sendable {
   /// Records that the state includes the entry at `index`.
   ///
   /// - Precondition: `index` is above every index applied so far.
-  public mutating func advance(to index: LogIndex) {
+  package mutating func advance(to index: LogIndex) {
     precondition(index > snapshot.applied, "\(index) was applied: at \(snapshot.applied)")
     snapshot.applied = index
   }

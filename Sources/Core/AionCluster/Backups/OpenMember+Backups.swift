@@ -1,16 +1,8 @@
-package import AionCatalog
+import AionCatalog
 import AionLog
-package import AionModel
+import AionModel
 import AionNode
 import AionRaft
-
-/// A `ReplicaDelegate` that knows more about the catalog than its member does.
-package protocol BackupWitness: AnyObject, Sendable {
-  /// - Throws: Why this state must not pass for the group's newest.
-  func vetBackup(of state: ClusterSnapshot) async throws(ClusterError)
-  /// - Parameter isNew: False for one that was found in the folder.
-  func noteScheduledBackup(at time: WallTime, isNew: Bool)
-}
 
 extension OpenMember {
   /// Starts the schedule of backups, if there is one. Cancel the task to end it, and do not wait:
@@ -88,11 +80,11 @@ extension SavedBackups {
 
 extension ReplicatedControlPlane {
   func backupSource(
-    vettedBy witness: (any BackupWitness)?
+    vettedBy delegate: any ReplicaDelegate
   ) async throws(ClusterError) -> BackupKeeper.Source {
     try await confirmRead()
     let backup = CatalogBackup(snapshot(), savedAt: now, cluster: identity.cluster)
-    try await witness?.vetBackup(of: backup.snapshot)
+    try await delegate.vetBackup(of: backup.snapshot)
     guard let foundingNumber else { throw .notLeader(leader: nil, address: nil) }
     return .init(
       backup: backup, founding: .init(of: identity.cluster, incarnation: foundingNumber),

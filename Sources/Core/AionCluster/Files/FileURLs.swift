@@ -71,7 +71,7 @@ extension ReplicatedControlPlane {
   }
 
   /// Opens a member's directory at a file URL, as at a path.
-  public static func open(
+  package static func open(
     at directory: URL, configuration: ReplicaConfiguration, delegate: any ReplicaDelegate,
     on thread: (any ReplicaThread)? = nil, progress: (@Sendable (OpeningStage) -> Void)? = nil
   ) async throws(NodeFault) -> ReplicatedControlPlane {

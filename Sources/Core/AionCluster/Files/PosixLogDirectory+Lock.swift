@@ -1,5 +1,5 @@
 import AionFiles
-public import AionLog
+package import AionLog
 
 #if canImport(Glibc)
   import Glibc
@@ -15,7 +15,7 @@ extension PosixLogDirectory {
   /// The kernel drops both when the process dies. Release 0.1.0 locks the file only. The lock on
   /// the directory remains when the file is removed. It is taken first, so that a refused process
   /// creates no file: the holder would take that file for one of another holder.
-  public func lock(_ name: String) throws(FileError) -> PosixLock {
+  package func lock(_ name: String) throws(FileError) -> PosixLock {
     try checkOwner()
     let folder = try open(".", O_RDONLY | O_DIRECTORY, .lock)
     guard try take(folder, name) != .heldByAnother else {
@@ -37,7 +37,7 @@ extension PosixLogDirectory {
 
   /// Whether this process still holds the directory. Some network file systems let another process
   /// take it, which then writes the file or creates a new one.
-  public func isHeld(_ lock: PosixLock, _ name: String) -> Bool {
+  package func isHeld(_ lock: PosixLock, _ name: String) -> Bool {
     // A file that cannot be read does not show that another process has the directory.
     guard let present = try? open(name, O_RDONLY, .lock), let words = words(in: present) else {
       return true
@@ -96,8 +96,7 @@ extension PosixLogDirectory {
 }
 
 /// The lock of a directory. It lasts until this object is released.
-@_documentation(visibility: internal)
-public final class PosixLock: Sendable {
+package final class PosixLock: Sendable {
   let file: PosixLogFile
   private let folder: PosixLogFile
   /// The holder's text in the file; empty if the disk was full.

@@ -1,5 +1,5 @@
 import AionFiles
-public import AionLog
+package import AionLog
 
 #if canImport(Glibc)
   import Glibc
@@ -10,11 +10,10 @@ public import AionLog
 #endif
 
 /// A directory of the operating system. Files are created with mode 0600, directories with 0700.
-@_documentation(visibility: internal)
-public struct PosixLogDirectory: LogDirectory {
+package struct PosixLogDirectory: LogDirectory {
   private let handle: PosixLogFile
   /// The path by which the directory was opened, for messages.
-  public var path: String { handle.path }
+  package var path: String { handle.path }
 
   private let syncs: SyncHistogram?
   private let reserve: DescriptorReserve?
@@ -29,7 +28,7 @@ public struct PosixLogDirectory: LogDirectory {
   ///   - creating: Whether to create the directory, but not its parents, if it is missing.
   ///   - syncs: Records the duration of each file sync; nil: not measured.
   /// - Throws: `notFound`, `notADirectory`, `permission`, `readOnly`, `foreignOwner`.
-  public init(
+  package init(
     path: String, creating: Bool, syncs: SyncHistogram? = nil
   ) throws(FileError) {
     try self.init(path: path, creating: creating, syncs: syncs, reserve: nil)
@@ -80,7 +79,7 @@ public struct PosixLogDirectory: LogDirectory {
   }
 
   /// The names in the directory without `.` and `..`, sorted by their bytes.
-  public func names() throws(FileError) -> [String] {
+  package func names() throws(FileError) -> [String] {
     // The system closes the stream's descriptor, so the reserve gets another one in its place.
     defer { reserve?.refill() }
     return try names(with: reserve)
@@ -113,7 +112,7 @@ public struct PosixLogDirectory: LogDirectory {
   }
 
   /// Opens a directory inside this one. With `creating` it is created if it is missing.
-  public func directory(
+  package func directory(
     _ name: String, creating: Bool
   ) throws(FileError) -> PosixLogDirectory {
     try PosixLogDirectory(
@@ -122,29 +121,29 @@ public struct PosixLogDirectory: LogDirectory {
   }
 
   /// Creates a file. Throws `exists` if the name is taken.
-  public func create(_ name: String) throws(FileError) -> PosixLogFile {
+  package func create(_ name: String) throws(FileError) -> PosixLogFile {
     try open(name, O_RDWR | O_CREAT | O_EXCL, .create)
   }
 
   /// Opens a file. Does not follow symbolic links.
-  public func open(_ name: String, for access: FileAccess) throws(FileError) -> PosixLogFile {
+  package func open(_ name: String, for access: FileAccess) throws(FileError) -> PosixLogFile {
     try open(name, access == .reading ? O_RDONLY : O_RDWR, .open)
   }
 
   /// Renames a file, and replaces an existing file of the new name (`renameat`).
-  public func rename(_ name: String, to newName: String) throws(FileError) {
+  package func rename(_ name: String, to newName: String) throws(FileError) {
     _ = try retrying(.rename, child(name)) {
       Int(renameat(descriptor, name, descriptor, newName))
     }
   }
 
   /// Removes a file (`unlinkat`).
-  public func remove(_ name: String) throws(FileError) {
+  package func remove(_ name: String) throws(FileError) {
     _ = try retrying(.remove, child(name)) { Int(unlinkat(descriptor, name, 0)) }
   }
 
   /// Makes the names in the directory durable (`fsync`).
-  public func sync() throws(FileError) {
+  package func sync() throws(FileError) {
     do { try handle.system.syncAll() } catch { throw FileError(system: error, .sync, path: path) }
   }
 
@@ -195,7 +194,7 @@ public struct PosixLogDirectory: LogDirectory {
   }
 
   /// Compares the device and the inode. No other file gets the inode of one that is open.
-  public func isSameFile(_ file: PosixLogFile, as name: String) -> Bool {
+  package func isSameFile(_ file: PosixLogFile, as name: String) -> Bool {
     var open = stat()
     var named = stat()
     guard fstat(file.descriptor, &open) == 0 else { return true }
@@ -224,7 +223,7 @@ public struct PosixLogDirectory: LogDirectory {
 
   /// Identifies a file or directory, to tell it from a copy. The mark contains the creation time
   /// too, because a copy that replaces a directory often gets the same inode.
-  public func mark(of name: String) -> DirectoryMark? {
+  package func mark(of name: String) -> DirectoryMark? {
     guard let birth = FileBirth(of: name, in: handle.system) else { return nil }
     var mixed = SplitMix64(seed: birth.inode ^ UInt64(bitPattern: birth.seconds) << 20)
     return DirectoryMark(mixed.next() ^ birth.nanoseconds)
@@ -232,7 +231,7 @@ public struct PosixLogDirectory: LogDirectory {
 
   /// The nanosecond in which a file or directory was created. It is the whole mark where copies
   /// keep that time, as on macOS, and where the file system states the same time for all files.
-  public func birth(of name: String) -> DirectoryMark? {
+  package func birth(of name: String) -> DirectoryMark? {
     guard let birth = FileBirth(of: name, in: handle.system), birth.isTimeDistinct else {
       return mark(of: name)
     }

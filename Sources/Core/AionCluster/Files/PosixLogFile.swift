@@ -1,6 +1,6 @@
 import AionFiles
-public import AionLog
-public import AionModel
+package import AionLog
+package import AionModel
 
 #if canImport(Glibc)
   import Glibc
@@ -11,11 +11,10 @@ public import AionModel
 #endif
 
 /// An open file of the operating system.
-@_documentation(visibility: internal)
-public final class PosixLogFile: LogFile {
+package final class PosixLogFile: LogFile {
   let descriptor: Int32
   /// The path at which the file was opened, for messages.
-  public let path: String
+  package let path: String
   private let syncs: SyncHistogram?
   private let reserve: DescriptorReserve?
 
@@ -37,7 +36,7 @@ public final class PosixLogFile: LogFile {
   }
 
   /// Reads bytes (`pread`). Returns 0 only at the end of the file.
-  public func read(
+  package func read(
     into buffer: UnsafeMutableRawBufferPointer, at offset: ByteCount
   ) throws(FileError) -> ByteCount {
     let count = try retrying(.read, path) {
@@ -47,7 +46,7 @@ public final class PosixLogFile: LogFile {
   }
 
   /// Writes bytes (`pwrite`). May write fewer than it was given, and returns their number.
-  public func write(
+  package func write(
     _ bytes: UnsafeRawBufferPointer, at offset: ByteCount
   ) throws(FileError) -> ByteCount {
     let count = try retrying(.write, path) {
@@ -60,7 +59,7 @@ public final class PosixLogFile: LogFile {
 
   /// Makes everything that was written durable: `fdatasync`, and on Darwin `F_FULLFSYNC`, because
   /// `fsync` leaves the data in the drive's cache there.
-  public func sync() throws(FileError) {
+  package func sync() throws(FileError) {
     guard let syncs else { return try syncNow() }
     let start = SuspendingClock.now
     defer { syncs.add(start.duration(to: .now)) }
@@ -72,20 +71,20 @@ public final class PosixLogFile: LogFile {
   }
 
   /// Begins to write complete pages to the disk (`sync_file_range`); only on Linux.
-  public func beginWriteback(before end: ByteCount) {
+  package func beginWriteback(before end: ByteCount) {
     // The next write would change the last page again.
     system.beginWriteback(ofFirst: end.bytes - end.bytes % 4_096)
   }
 
   /// Changes the size of the file (`ftruncate`).
-  public func truncate(to size: ByteCount) throws(FileError) {
+  package func truncate(to size: ByteCount) throws(FileError) {
     do { try system.resize(to: size.bytes) } catch {
       throw FileError(system: error, .truncate, path: path)
     }
   }
 
   /// The size, preallocated zeros included.
-  public func size() throws(FileError) -> ByteCount {
+  package func size() throws(FileError) -> ByteCount {
     var status = stat()
     _ = try retrying(.size, path) { Int(fstat(descriptor, &status)) }
     return ByteCount(Int(status.st_size))

@@ -1,39 +1,39 @@
-public import AionLog
-public import AionModel
-public import AionNode
+package import AionLog
+package import AionModel
+package import AionNode
 
 /// Settings of one member of a group.
-public struct ReplicaConfiguration: Hashable, Sendable {
+package struct ReplicaConfiguration: Hashable, Sendable {
   /// The member's identity. An existing directory must have the same.
-  public var identity: LogIdentity
+  package var identity: LogIdentity
   /// How an empty directory begins.
-  public var beginning: NodeBeginning
+  package var beginning: NodeBeginning
   /// The settings of queue, log and snapshots. `nodeID` in it has no effect.
-  public var storage: DurableConfiguration
+  package var storage: DurableConfiguration
   /// The length of a tick. A leader sends a heartbeat at each.
-  public var tick: Duration
+  package var tick: Duration
   /// The number of ticks without a leader after which a follower campaigns. A random number of up
   /// to as many ticks is added.
-  public var electionTicks: Int
+  package var electionTicks: Int
   /// The commit delay (group commit): while earlier writes are in flight, the leader delays new
   /// ones by up to this time, to batch them. If large batches take long, the delay is up to five
   /// times as long. 0 turns it off. A single writer never waits
   /// (Docs/Internals/Decisions.md, 30).
-  public var commitDelay: Duration
+  package var commitDelay: Duration
   /// The number of requests and envelopes that may wait for the member's thread. Further envelopes
   /// are dropped, and further reads are refused with `busy`.
-  public var maximumQueuedRequests: Int
+  package var maximumQueuedRequests: Int
   /// The size of the envelopes that may wait for the member's thread. Further ones are dropped.
-  public var maximumQueuedEnvelopes: ByteCount
+  package var maximumQueuedEnvelopes: ByteCount
   /// Whether the directory was moved while no process had it open. Otherwise a directory in a new
   /// place counts as an old copy: the member recovers from the others, or skips if it is alone.
-  public var isMoved = false
+  package var isMoved = false
   /// The time limit for each of the two steps of closing, in ticks: answering the accepted writes,
   /// and handing over the leadership.
-  public var leavingTicks: Int
+  package var leavingTicks: Int
 
   /// The default of `leavingTicks`.
-  public static let leavingTicks = 20
+  package static let leavingTicks = 20
 
   /// The size of the commands that a leader sends to a follower before it waits for an
   /// acknowledgement. With one more command of the greatest length, they must fit into the queues
@@ -41,7 +41,7 @@ public struct ReplicaConfiguration: Hashable, Sendable {
   static let window = ByteCount.mebibytes(4)
 
   /// Defaults fit disks and networks of one site.
-  public init(
+  package init(
     identity: LogIdentity, beginning: NodeBeginning,
     storage: DurableConfiguration = DurableConfiguration(), tick: Duration = .milliseconds(100),
     electionTicks: Int = 10, commitDelay: Duration = .milliseconds(2),

@@ -1,11 +1,13 @@
-public import AionLog
-public import AionNode
-public import AionRaft
+package import AionCatalog
+package import AionLog
+package import AionModel
+package import AionNode
+package import AionRaft
 
 /// The process around a member: it carries the member's messages and is notified of changes.
 ///
 /// Called on the member's thread, which must not block.
-public protocol ReplicaDelegate: Sendable {
+package protocol ReplicaDelegate: Sendable {
   /// Sends the envelopes, or drops them: Raft sends again what is still needed.
   func send(_ envelopes: [Envelope])
   /// This member's role, term or leader has changed.
@@ -25,15 +27,17 @@ public protocol ReplicaDelegate: Sendable {
   /// An event for the log that none of the other functions reports. Those about scheduled
   /// backups come from other threads.
   func noted(_ event: PlaneEvent)
-}
 
-extension ReplicaDelegate {
-  /// Does nothing: for a process that gets the members' addresses elsewhere.
-  public func contactsChanged(_ contacts: [GroupRecord.Contact]) {}
+  // The process knows what the hosts hold, and so more about the catalog than its member does.
 
-  /// Does nothing: the status has the report, too.
-  public func lostFiles(_ report: String) {}
-
-  /// Does nothing.
-  public func noted(_ event: PlaneEvent) {}
+  /// Judges a client's batch before the log.
+  ///
+  /// - Throws: The refusal; `notLeader`.
+  func vet(_ batch: CommandBatch) async throws(ClusterError)
+  /// Whether SQL logins would need no password once no role has one.
+  var keepsLastPassword: Bool { get }
+  /// - Throws: Why this state must not pass for the group's newest.
+  func vetBackup(of state: ClusterSnapshot) async throws(ClusterError)
+  /// - Parameter isNew: False for one that was found in the folder.
+  func noteScheduledBackup(at time: WallTime, isNew: Bool)
 }

@@ -1,5 +1,5 @@
 public import AionModel
-public import AionNode
+package import AionNode
 public import AionRaft
 
 /// The state of one member, for operators.
@@ -10,7 +10,7 @@ public struct ReplicaStatus: Hashable, Sendable, Codable {
   public var leader: ReplicaID?
   public var membership: Membership
   /// The leader's view of each member, by ascending id, as of the last tick; empty on followers.
-  public var progress: [RaftStatus.Member]
+  package var progress: [RaftStatus.Member]
   /// Whether all founders know this member. Until then it neither votes nor acknowledges.
   public var isIntroduced: Bool
   /// Envelopes from non-members: from other clusters, and from directories that belong to no
@@ -29,7 +29,7 @@ public struct ReplicaStatus: Hashable, Sendable, Codable {
   /// The group's feature level.
   public var featureLevel: FeatureLevel
   /// The highest feature level that each member supports, by ascending id, as last reported.
-  public var memberLevels: [MemberLevel]
+  package var memberLevels: [MemberLevel]
   /// How long this member has handled no message and no write, because its disk does not answer or
   /// a large snapshot is being installed; nil while it works.
   public var ownStall: Duration?

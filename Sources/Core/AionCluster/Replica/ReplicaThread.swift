@@ -4,8 +4,7 @@
 /// The member blocks the thread while its disk works, so nothing else that is urgent may run there.
 /// The thread must run until the member is closed. It must not run `body` before `run` has
 /// returned.
-@_documentation(visibility: internal)
-public protocol ReplicaThread: Sendable {
+package protocol ReplicaThread: Sendable {
   /// Runs `body` on the thread, soon.
   func run(_ body: @escaping @Sendable () -> Void)
 

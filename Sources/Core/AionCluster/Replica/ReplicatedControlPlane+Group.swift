@@ -1,6 +1,6 @@
-public import AionLog
+package import AionLog
 public import AionModel
-public import AionNode
+package import AionNode
 public import AionRaft
 
 // MARK: The network
@@ -9,7 +9,7 @@ extension ReplicatedControlPlane {
   /// Queues an envelope from another member, or drops it when the queue is full.
   ///
   /// - Parameter size: The size of the encoded envelope, which counts towards the queue's limit.
-  public func receive(_ envelope: Envelope, size: ByteCount) {
+  package func receive(_ envelope: Envelope, size: ByteCount) {
     guard room.take(size) else { return }
     if !queue.offer(.received(envelope, size), within: requestLimit) {
       room.giveBack(size)
@@ -30,11 +30,11 @@ extension ReplicatedControlPlane {
   }
 
   /// Sets the names and addresses of other members. Clients that must ask the leader receive them.
-  public func name(_ names: [ReplicaID: PeerName]) { try? queue.submit(.name(names)) }
+  package func name(_ names: [ReplicaID: PeerName]) { try? queue.submit(.name(names)) }
 
   /// Sets the names and addresses that the members state for themselves, this one included. The
   /// leader writes them into the log, so that every directory has them.
-  public func share(_ contacts: [GroupRecord.Contact]) { try? queue.submit(.contacts(contacts)) }
+  package func share(_ contacts: [GroupRecord.Contact]) { try? queue.submit(.contacts(contacts)) }
 }
 
 // MARK: The members
@@ -46,7 +46,7 @@ extension ReplicatedControlPlane {
   /// - Returns: The members after the change.
   /// - Throws: `notLeader`, `membershipRefused`, `outcomeUnknown`, and what `propose` throws.
   @discardableResult
-  public func changeMembership(
+  package func changeMembership(
     _ change: ConfigurationChange
   ) async throws(ClusterError) -> Membership {
     try await queue.ask { .changeMembership(change, $0) }
@@ -58,7 +58,7 @@ extension ReplicatedControlPlane {
   ///   since, it keeps the ID that it has.
   /// - Throws: As `changeMembership`; `other` when its name is taken, or when it does not know the
   ///   group's feature level.
-  public func admit(_ newcomer: Newcomer) async throws(ClusterError) -> ReplicaID {
+  package func admit(_ newcomer: Newcomer) async throws(ClusterError) -> ReplicaID {
     try await queue.ask { .admit(newcomer, $0) }
   }
 
@@ -67,7 +67,7 @@ extension ReplicatedControlPlane {
   /// - Throws: As `changeMembership`; `invalidName`; `other` for an address beyond its limit, and
   ///   for the name or address of another member.
   @discardableResult
-  public func add(_ contact: GroupRecord.Contact) async throws(ClusterError) -> Membership {
+  package func add(_ contact: GroupRecord.Contact) async throws(ClusterError) -> Membership {
     try await queue.ask { .add(contact, $0) }
   }
 

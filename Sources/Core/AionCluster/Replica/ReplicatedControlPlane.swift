@@ -27,11 +27,11 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   /// This member's identity and its cluster.
   public let identity: LogIdentity
   /// The incarnation of this directory. A member that has lost its directory gets a new one.
-  public let incarnation: Incarnation
+  package let incarnation: Incarnation
   /// The findings and repairs of the opening.
   public let recoveryReport: RecoveryReport
   /// The durations of disk syncs.
-  public let syncs: SyncHistogram
+  package let syncs: SyncHistogram
   /// The durations of the writes that have succeeded, from the call until they are applied.
   package let commits = SyncHistogram()
 
@@ -45,8 +45,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   let requestLimit: Int
   package let ending: Ending
   package let sharding: ShardingConfiguration
-  /// Holds it weakly, because the gate holds this control plane.
-  private let gate: @Sendable () -> (any WriteGate)?
+  private let delegate: any ReplicaDelegate
   private let keyAges = Mutex(KeyAges())
   private let opened = ContinuousClock.now
   private let backups = Mutex<Task<Void, Never>?>(nil)
@@ -55,7 +54,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     _ replica: OpenMember, room: EnvelopeRoom, syncs: SyncHistogram,
     _ configuration: ReplicaConfiguration, delegate: any ReplicaDelegate
   ) {
-    gate = { [weak gate = delegate as? any WriteGate] in gate }
+    self.delegate = delegate
     path = replica.path
     identity = replica.identity
     incarnation = replica.incarnation
@@ -71,14 +70,13 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     self.syncs = syncs
     sharding = configuration.storage.sharding
     requestLimit = configuration.maximumQueuedRequests
-    let witness = delegate as? any BackupWitness
     let keeping = replica.keepBackups(configuration.storage) {
       delegate.noted($0)
     } noteTime: {
-      witness?.noteScheduledBackup(at: $0, isNew: $1)
+      delegate.noteScheduledBackup(at: $0, isNew: $1)
     } take: { [weak self] () async throws(ClusterError) in
       guard let self else { throw .closed }
-      return try await backupSource(vettedBy: witness)
+      return try await backupSource(vettedBy: delegate)
     }
     backups.withLock { $0 = keeping }
   }
@@ -117,7 +115,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   ///   - thread: The thread that runs the member; with nil, the member gets its own.
   ///   - progress: Called often while the directory is opened, on the member's thread.
   /// - Throws: `NodeFault`, as `DurableControlPlane.open`.
-  public static func open(
+  package static func open(
     at path: String, configuration: ReplicaConfiguration, delegate: any ReplicaDelegate,
     on thread: (any ReplicaThread)? = nil, progress: (@Sendable (OpeningStage) -> Void)? = nil
   ) async throws(NodeFault) -> ReplicatedControlPlane {
@@ -166,8 +164,8 @@ extension ReplicatedControlPlane {
 
   @inline(never)
   private func proposeThroughGates(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if needsVetting(batch) { try await gate()?.vet(batch) }
-    let keepsPassword = mayRemovePassword(batch) && gate()?.keepsLastPassword == true
+    if needsVetting(batch) { try await delegate.vet(batch) }
+    let keepsPassword = mayRemovePassword(batch) && delegate.keepsLastPassword
     guard keepsPassword || losses.isFor(batch) else { return try await proposeAsSupervisor(batch) }
     let start = ContinuousClock.now
     // A new leader may not have applied the last entries of the former one yet.

@@ -1,7 +1,7 @@
 // aion.v1.Group (Docs/schema/aion/v1/log.proto) and the file around it: see GroupRecord.swift
 
 import AionModel
-public import AionWire
+package import AionWire
 
 extension GroupRecord {
   static let fileName = "group"
@@ -86,7 +86,7 @@ extension GroupRecord {
   /// Reads the group record of a data directory; nil if the directory has none.
   ///
   /// - Throws: `damaged` if both copies are damaged.
-  public static func read(
+  package static func read(
     from directory: some LogDirectory
   ) throws(LogFault) -> GroupRecord? {
     try kept(in: directory).record
@@ -107,13 +107,13 @@ extension GroupRecord {
 }
 
 extension GroupRecord.Life {
-  public func encode(into writer: inout WireWriter) {
+  package func encode(into writer: inout WireWriter) {
     writer.varint(1, replica.rawValue)
     writer.varint(2, incarnation.rawValue)
     writer.varint(3, generation.rawValue)
   }
 
-  public init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     self.init(0, 0)
     while let field = try reader.next() {
       switch field.number {
@@ -129,13 +129,13 @@ extension GroupRecord.Life {
 }
 
 extension GroupRecord.Contact {
-  public func encode(into writer: inout WireWriter) {
+  package func encode(into writer: inout WireWriter) {
     writer.varint(1, replica.rawValue)
     writer.string(2, name)
     writer.string(3, address)
   }
 
-  public init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     self.init(0, name: "", address: "")
     while let field = try reader.next() {
       switch field.number {

@@ -6,45 +6,45 @@
 //       24     8  incarnation of this directory
 //       32        description: aion.v1.Group (Docs/schema/aion/v1/log.proto)
 
-public import AionModel
+package import AionModel
 
 /// What a member records about its group apart from the log: the founders, the current instance of
 /// each member, and whether this member has lost data that the group counts on.
 ///
 /// This is the first file in a new directory. Each change replaces it atomically.
-public struct GroupRecord: Hashable, Sendable {
+package struct GroupRecord: Hashable, Sendable {
   /// The incarnation of this directory.
-  public private(set) var incarnation: Incarnation
+  package private(set) var incarnation: Incarnation
   /// The number of recoveries that this directory has begun.
-  public private(set) var generation: Generation = 0
+  package private(set) var generation: Generation = 0
   /// The founding members of the group, in ascending order. Empty in the directory of a member that
   /// joined later.
-  public let founders: [ReplicaID]
+  package let founders: [ReplicaID]
   /// Whether all founders have this directory's incarnation on their disks. Before that, this
   /// member neither votes nor acknowledges. Always true for a member that founded a group alone or
   /// joined one.
-  public var isIntroduced: Bool
+  package var isIntroduced: Bool
   /// The known instances of members and former members, by ascending ID.
-  public private(set) var lives: [Life] = []
+  package private(set) var lives: [Life] = []
   /// The data loss that this member is recovering from; nil unless it is recovering.
-  public private(set) var recovery: Recovery?
+  package private(set) var recovery: Recovery?
   /// The names and addresses of the members, as the log states them, by ascending ID.
-  public private(set) var contacts: [Contact] = []
+  package private(set) var contacts: [Contact] = []
   /// The highest ID that the log has given to a member.
-  public private(set) var lastMember: ReplicaID = 0
+  package private(set) var lastMember: ReplicaID = 0
   /// The place of this directory. Nil before it was first recorded, and where the system has no
   /// such mark.
-  public private(set) var place: DirectoryMark?
+  package private(set) var place: DirectoryMark?
 
   /// One instance of a member: the member's ID, and the incarnation and generation of its
   /// directory.
   @frozen
-  public struct Life: Hashable, Sendable {
-    public var replica: ReplicaID
-    public var incarnation: Incarnation
-    public var generation: Generation
+  package struct Life: Hashable, Sendable {
+    package var replica: ReplicaID
+    package var incarnation: Incarnation
+    package var generation: Generation
 
-    public init(_ replica: ReplicaID, _ incarnation: Incarnation, _ generation: Generation = 0) {
+    package init(_ replica: ReplicaID, _ incarnation: Incarnation, _ generation: Generation = 0) {
       self.replica = replica
       self.incarnation = incarnation
       self.generation = generation
@@ -53,20 +53,20 @@ public struct GroupRecord: Hashable, Sendable {
 
   /// The name and address of a member.
   @frozen
-  public struct Contact: Hashable, Sendable {
-    public var replica: ReplicaID
-    public var name: String
+  package struct Contact: Hashable, Sendable {
+    package var replica: ReplicaID
+    package var name: String
     /// host:port
-    public var address: String
+    package var address: String
 
-    public init(_ replica: ReplicaID, name: String, address: String) {
+    package init(_ replica: ReplicaID, name: String, address: String) {
       self.replica = replica
       self.name = name
       self.address = address
     }
   }
 
-  public init(incarnation: Incarnation, founders: [ReplicaID]) {
+  package init(incarnation: Incarnation, founders: [ReplicaID]) {
     self.incarnation = incarnation
     self.founders = Set(founders).sorted()
     isIntroduced = self.founders.count <= 1
@@ -89,14 +89,14 @@ public struct GroupRecord: Hashable, Sendable {
   }
 
   /// The known instance of a member.
-  public func life(of replica: ReplicaID) -> Life? { lives.first { $0.replica == replica } }
+  package func life(of replica: ReplicaID) -> Life? { lives.first { $0.replica == replica } }
 
   /// Records an instance of a member. For a known member, only an instance of a later generation
   /// replaces the recorded one: IDs are never reused, and a newly created directory has generation
   /// 0.
   ///
   /// - Returns: Whether the record has changed.
-  public mutating func learn(_ life: Life) -> Bool {
+  package mutating func learn(_ life: Life) -> Bool {
     let place = lives.firstIndex { $0.replica >= life.replica } ?? lives.endIndex
     if place < lives.endIndex, lives[place].replica == life.replica {
       guard life.generation > lives[place].generation else { return false }
@@ -108,14 +108,14 @@ public struct GroupRecord: Hashable, Sendable {
   }
 
   /// The name and address that the log states for a member; nil if it states none.
-  public func contact(of replica: ReplicaID) -> Contact? {
+  package func contact(of replica: ReplicaID) -> Contact? {
     contacts.first { $0.replica == replica }
   }
 
   /// Records the name and address that the log states for a member. The latest statement replaces
   /// earlier ones. A name or address beyond its limit, which earlier releases let into the log, is
   /// shortened.
-  public mutating func note(_ contact: Contact) {
+  package mutating func note(_ contact: Contact) {
     let contact = contact.shortened
     let place = contacts.firstIndex { $0.replica >= contact.replica } ?? contacts.endIndex
     if place < contacts.endIndex, contacts[place].replica == contact.replica {
@@ -126,10 +126,10 @@ public struct GroupRecord: Hashable, Sendable {
   }
 
   /// Records that the log has given an ID to a member. The ID is never given again.
-  public mutating func noteMember(_ replica: ReplicaID) { lastMember = max(lastMember, replica) }
+  package mutating func noteMember(_ replica: ReplicaID) { lastMember = max(lastMember, replica) }
 
   /// Removes the names and addresses of former members.
-  public mutating func forgetContacts(exceptOf isMember: (ReplicaID) -> Bool) {
+  package mutating func forgetContacts(exceptOf isMember: (ReplicaID) -> Bool) {
     contacts.removeAll { !isMember($0.replica) }
   }
 
@@ -150,22 +150,22 @@ extension GroupRecord {
   private static let longestDamage = 1_000
 
   /// What a member that has lost data records until it has recovered.
-  public struct Recovery: Hashable, Sendable {
+  package struct Recovery: Hashable, Sendable {
     /// The incarnations by which other members may know this directory, oldest first.
-    public internal(set) var formers: [Incarnation] = []
+    package internal(set) var formers: [Incarnation] = []
     /// A description of the damage, for the operator.
-    public internal(set) var damage = ""
+    package internal(set) var damage = ""
     /// Whether the damaged files have been set aside. Only then does this instance send messages.
-    public internal(set) var isSettled = false
+    package internal(set) var isSettled = false
     /// Whether the directory is undamaged but may be an outdated copy.
-    public internal(set) var isCopy = false
+    package internal(set) var isCopy = false
   }
 
   /// Begins a recovery: the member becomes a new instance, for which the votes and acknowledgements
   /// of the former one do not count.
   ///
   /// - Returns: False if too many recoveries have begun without one that ended.
-  public mutating func beginRecovery(
+  package mutating func beginRecovery(
     of replica: ReplicaID, as successor: Incarnation, damage: String, isSettled: Bool = false,
     isCopy: Bool = false
   ) -> Bool {
@@ -195,5 +195,5 @@ extension GroupRecord {
   package mutating func markAsCopy() { place = DirectoryMark(.max) }
 
   /// Ends the recovery: the member has everything again that the group may count on.
-  public mutating func endRecovery() { recovery = nil }
+  package mutating func endRecovery() { recovery = nil }
 }

@@ -25,7 +25,7 @@ public struct LogIdentity: Hashable, Sendable {
   static let fileName = "identity"
   static let maximumName = 1024
 
-  public var owner: SegmentHeader.Owner { .init(cluster: cluster, replica: replica) }
+  package var owner: SegmentHeader.Owner { .init(cluster: cluster, replica: replica) }
 }
 
 extension LogIdentity {
@@ -58,7 +58,7 @@ extension LogIdentity {
   /// Reads the identity of a data directory; nil if the directory has none yet.
   ///
   /// - Throws: `damaged` if both copies are damaged.
-  public static func read(
+  package static func read(
     from directory: some LogDirectory
   ) throws(LogFault) -> LogIdentity? {
     try kept(in: directory).record

@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 
 extension LogIndex {
   /// The highest index that a file may state: enough for a thousand million entries a second during
@@ -7,26 +7,26 @@ extension LogIndex {
 }
 
 /// Limits and sizes of the log. Tests cover values below, at and above each limit.
-public struct LogLimits: Hashable, Sendable {
+package struct LogLimits: Hashable, Sendable {
   /// A segment that has reached this size is closed, and the next one begins.
-  public var segmentSize: ByteCount
+  package var segmentSize: ByteCount
   /// The number of zero bytes written ahead in a new segment. With 0, batches are plainly appended.
-  public var preallocation: ByteCount
+  package var preallocation: ByteCount
   /// The number of zero bytes written ahead when a segment has outgrown its preallocation.
-  public var growth: ByteCount
+  package var growth: ByteCount
   /// The maximum uncompressed size of a log batch, or of a chunk of a snapshot.
-  public var maximumBatch: ByteCount
+  package var maximumBatch: ByteCount
   /// The number of snapshots to keep; at least one.
-  public var keptSnapshots: Int
+  package var keptSnapshots: Int
   /// The maximum size of the history: segments and snapshots that the member does not need any
   /// more, kept so that people can look up earlier changes.
-  public var historySize = ByteCount.zero
+  package var historySize = ByteCount.zero
   /// The maximum age of a snapshot in the history.
-  public var historyTime = Duration.seconds(30 * 86_400)
+  package var historyTime = Duration.seconds(30 * 86_400)
   /// The number of recoveries whose damaged files are kept.
-  public var keptRecoveries = 3
+  package var keptRecoveries = 3
 
-  public init(
+  package init(
     segmentSize: ByteCount = .mebibytes(64), preallocation: ByteCount = .mebibytes(16),
     growth: ByteCount = .mebibytes(1), maximumBatch: ByteCount = .mebibytes(16),
     keptSnapshots: Int = 2

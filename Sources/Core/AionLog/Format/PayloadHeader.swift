@@ -18,31 +18,31 @@
 // in its last sector, a single flipped bit there could look like an unwritten sector. With these
 // units, the part of a batch in any sector has at least 16 bytes and includes a checksum.
 
-public import AionModel
+package import AionModel
 import CCRC32C
 
 /// The header of a batch or a chunk.
-public struct PayloadHeader: Hashable, Sendable {
+package struct PayloadHeader: Hashable, Sendable {
   static let length = 64
   static let unit = 16
 
-  public var frameLength: ByteCount
-  public var unpackedLength: ByteCount
+  package var frameLength: ByteCount
+  package var unpackedLength: ByteCount
   /// The index of the first entry. Without entries: the index of the next entry.
-  public var firstIndex: LogIndex
-  public var count: Int
-  public var hasHardState: Bool
-  public var holdsRawBlocks: Bool
-  public var offset: ByteCount
-  public var syncedOffset: ByteCount
-  public var chain: UInt32
-  public var tag: UInt32
+  package var firstIndex: LogIndex
+  package var count: Int
+  package var hasHardState: Bool
+  package var holdsRawBlocks: Bool
+  package var offset: ByteCount
+  package var syncedOffset: ByteCount
+  package var chain: UInt32
+  package var tag: UInt32
 
   /// The length of header, padding and data frame.
-  public var totalLength: ByteCount { ByteCount(Self.length + padding) + frameLength }
+  package var totalLength: ByteCount { ByteCount(Self.length + padding) + frameLength }
 
   /// The index of the last entry; without entries, the index before `firstIndex`.
-  public var lastIndex: LogIndex { LogIndex(firstIndex.rawValue &+ UInt64(count) &- 1) }
+  package var lastIndex: LogIndex { LogIndex(firstIndex.rawValue &+ UInt64(count) &- 1) }
 
   var padding: Int { Self.padding(forFrameOf: frameLength.bytes) }
 

@@ -17,34 +17,34 @@
 //      112     8  hard state: commit
 //      120     8  zero
 
-public import AionModel
-public import AionRaft
+package import AionModel
+package import AionRaft
 import CCRC32C
 
 /// The first record of a segment. It describes the segment and the one before it.
-public struct SegmentHeader: Hashable, Sendable {
-  public static let length = ByteCount(128)
+package struct SegmentHeader: Hashable, Sendable {
+  package static let length = ByteCount(128)
 
-  public var identity: Owner
-  public var number: SegmentNumber
+  package var identity: Owner
+  package var number: SegmentNumber
   /// The segment before this one; nil for the first.
-  public var previous: SegmentNumber?
+  package var previous: SegmentNumber?
   /// The position of the last entry before this segment.
-  public var base: LogPosition
+  package var base: LogPosition
   /// Whether a snapshot that ends at `base` supersedes all earlier segments.
-  public var startsOver: Bool
+  package var startsOver: Bool
   /// The chain value at the end of the previous segment.
-  public var chain: UInt32
-  public var createdAt: WallTime
+  package var chain: UInt32
+  package var createdAt: WallTime
   /// The hard state when the segment was created. Because of it, older segments can be removed.
-  public var hardState: HardState
+  package var hardState: HardState
 
   /// The cluster and member that a file belongs to.
-  public struct Owner: Hashable, Sendable {
-    public var cluster: ClusterID
-    public var replica: ReplicaID
+  package struct Owner: Hashable, Sendable {
+    package var cluster: ClusterID
+    package var replica: ReplicaID
 
-    public init(cluster: ClusterID, replica: ReplicaID) {
+    package init(cluster: ClusterID, replica: ReplicaID) {
       self.cluster = cluster
       self.replica = replica
     }

@@ -3,29 +3,29 @@
 /// If entries were overwritten back to an index below an earlier segment's name, the new segment
 /// takes the next number after that name instead. The order of the names is therefore always the
 /// order in which the segments were written.
-public struct SegmentNumber: Hashable, Comparable, Sendable, CustomStringConvertible {
-  public var rawValue: UInt64
+package struct SegmentNumber: Hashable, Comparable, Sendable, CustomStringConvertible {
+  package var rawValue: UInt64
 
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 
   static let fileExtension = ".log"
 
-  public static func < (left: SegmentNumber, right: SegmentNumber) -> Bool {
+  package static func < (left: SegmentNumber, right: SegmentNumber) -> Bool {
     left.rawValue < right.rawValue
   }
 
   /// `00000000000000000001.log`
-  public var fileName: String { indexedFileName(rawValue, Self.fileExtension) }
+  package var fileName: String { indexedFileName(rawValue, Self.fileExtension) }
 
   /// Parses a file name; nil if it is not the name of a segment.
-  public init?(fileName: String) {
+  package init?(fileName: String) {
     guard let number = numberInFileName(fileName, Self.fileExtension), number > 0 else {
       return nil
     }
     self.init(rawValue: number)
   }
 
-  public var description: String { fileName }
+  package var description: String { fileName }
 }
 
 /// Pads a number to 20 digits, so that names sort like numbers.

@@ -13,33 +13,33 @@
 //       76     4  zero
 //       80    16  each: first index of a batch, its file offset
 
-public import AionModel
+package import AionModel
 
 /// The last record of a closed segment: totals, and the offsets of some batches.
-public struct SegmentSeal: Hashable, Sendable {
+package struct SegmentSeal: Hashable, Sendable {
   static let fixedLength = 80
   /// The minimum distance between two waypoints in the segment.
   static let waypointDistance = ByteCount.kibibytes(64)
   static let maximumWaypoints = 1 << 15
 
-  public var offset: ByteCount
-  public var batches: Int
-  public var entries: Int
-  public var lastIndex: LogIndex
-  public var unpackedBytes: ByteCount
-  public var frameBytes: ByteCount
+  package var offset: ByteCount
+  package var batches: Int
+  package var entries: Int
+  package var lastIndex: LogIndex
+  package var unpackedBytes: ByteCount
+  package var frameBytes: ByteCount
   var chain: UInt32
   var tag: UInt32
   /// The offsets of some batches, in file order, for a reader that searches for an index.
-  public var waypoints: [Waypoint]
+  package var waypoints: [Waypoint]
 
   /// The offset of a batch.
-  public struct Waypoint: Hashable, Sendable {
-    public var firstIndex: LogIndex
-    public var offset: ByteCount
+  package struct Waypoint: Hashable, Sendable {
+    package var firstIndex: LogIndex
+    package var offset: ByteCount
   }
 
-  public var length: ByteCount { ByteCount(Self.fixedLength + waypoints.count * 16) }
+  package var length: ByteCount { ByteCount(Self.fixedLength + waypoints.count * 16) }
 
   /// Whether this seal closes the batches from which a reader has computed `expected`.
   ///

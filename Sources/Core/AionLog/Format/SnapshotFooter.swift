@@ -10,23 +10,23 @@
 //       60     4  tag: the checksum of the file's header
 //       64    16  digest of the state
 
-public import AionModel
+package import AionModel
 
 /// The last record of a complete snapshot: totals, and the digest of the state.
-public struct SnapshotFooter: Hashable, Sendable {
+package struct SnapshotFooter: Hashable, Sendable {
   static let length = 80
 
-  public var offset: ByteCount
-  public var chunks: Int
-  public var records: Int
-  public var unpackedBytes: ByteCount
-  public var frameBytes: ByteCount
+  package var offset: ByteCount
+  package var chunks: Int
+  package var records: Int
+  package var unpackedBytes: ByteCount
+  package var frameBytes: ByteCount
   var chain: UInt32
   var tag: UInt32
-  public var digest: SnapshotDigest
+  package var digest: SnapshotDigest
 
   /// The size of the complete file.
-  public var fileSize: ByteCount { offset + ByteCount(Self.length) }
+  package var fileSize: ByteCount { offset + ByteCount(Self.length) }
 
   func encoded() -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: Self.length)

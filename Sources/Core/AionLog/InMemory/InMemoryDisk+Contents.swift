@@ -3,7 +3,7 @@ import Synchronization
 /// Direct access to the content of the disk. Changes made here are durable at once.
 extension InMemoryDisk {
   /// The paths of all files, sorted.
-  public var paths: [String] {
+  package var paths: [String] {
     state.withLock { state in
       state.contents.directories.flatMap { path, node in
         node.names.keys.map { DiskContents.path(of: $0, in: path) }
@@ -13,7 +13,7 @@ extension InMemoryDisk {
 
   /// The content of the file at `path`, with changes that are not synced yet; nil if there is no
   /// file.
-  public func contents(of path: String) -> [UInt8]? {
+  package func contents(of path: String) -> [UInt8]? {
     state.withLock { state in
       let (directory, name) = Self.split(path)
       return state.contents.files(in: directory)[name]?.bytes
@@ -21,7 +21,7 @@ extension InMemoryDisk {
   }
 
   /// Replaces the content of a file, or creates it. Its directory must exist.
-  public func setContents(of path: String, to bytes: [UInt8]) {
+  package func setContents(of path: String, to bytes: [UInt8]) {
     state.withLock { state in
       let (directory, name) = Self.split(path)
       let file = state.contents.files(in: directory)[name] ?? state.contents.newFile()
@@ -31,7 +31,7 @@ extension InMemoryDisk {
   }
 
   /// Removes a file.
-  public func removeFile(at path: String) {
+  package func removeFile(at path: String) {
     state.withLock { state in
       let (directory, name) = Self.split(path)
       state.contents.directories[directory]?.set(name, to: nil)
@@ -40,7 +40,7 @@ extension InMemoryDisk {
 
   /// A copy of this disk with the same content, and without pending changes, open files, locks or
   /// faults.
-  public func copy() -> InMemoryDisk {
+  package func copy() -> InMemoryDisk {
     let copied = InMemoryDisk()
     let image = state.withLock { state in
       var image = state

@@ -3,7 +3,7 @@ import Synchronization
 
 extension InMemoryDisk {
   /// Which unsynced changes survive a power loss.
-  public enum Survival: Hashable, Sendable {
+  package enum Survival: Hashable, Sendable {
     /// None.
     case synced
     /// All, as after a kill of the process.
@@ -26,7 +26,7 @@ extension InMemoryDisk {
 
   /// Simulates a power loss and a restart. Locks and faults are gone. Files that are open keep
   /// naming the old bytes.
-  public func crash(_ survival: Survival = .synced) {
+  package func crash(_ survival: Survival = .synced) {
     let rule: (kind: CrashSurvival, seed: UInt64) =
       switch survival {
       case .synced: (.synced, 0)

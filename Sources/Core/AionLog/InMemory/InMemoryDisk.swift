@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 import Synchronization
 
 /// A disk in memory that loses unsynced changes in a crash.
@@ -6,56 +6,56 @@ import Synchronization
 /// It keeps two versions of names and bytes: the one that programs see, and the one that a power
 /// loss would leave. It can simulate a full disk, short writes, failures, and a power loss after a
 /// number of operations.
-public final class InMemoryDisk: Sendable {
+package final class InMemoryDisk: Sendable {
   let state: Mutex<State>
 
-  public init() { state = Mutex(State()) }
+  package init() { state = Mutex(State()) }
 
   /// The top directory.
-  public var root: InMemoryLogDirectory { InMemoryLogDirectory(disk: self, path: "/") }
+  package var root: InMemoryLogDirectory { InMemoryLogDirectory(disk: self, path: "/") }
 
   /// The faults that the disk simulates.
-  public struct Faults: Hashable, Sendable {
+  package struct Faults: Hashable, Sendable {
     /// The number of bytes that all files together may hold; nil for no limit.
-    public var capacity: ByteCount?
+    package var capacity: ByteCount?
     /// The maximum number of bytes that one write takes; nil for no limit.
-    public var longestWrite: ByteCount?
+    package var longestWrite: ByteCount?
     /// Every sync fails with an input/output error. Some of the changes that it was to write then
     /// never reach the disk, although programs still see them.
-    public var failsSync = false
+    package var failsSync = false
     /// Every write fails with an input/output error.
-    public var failsWrite = false
+    package var failsWrite = false
     /// Reads fail (EIO) on files that were opened by these paths.
-    public var unreadable: Set<String> = []
+    package var unreadable: Set<String> = []
     /// Reads of these bytes fail (EIO), by the path with which a file was opened.
-    public var badSectors: [String: Range<ByteCount>] = [:]
+    package var badSectors: [String: Range<ByteCount>] = [:]
     /// Files can be neither created nor opened: the process has too many open files (EMFILE).
-    public var lacksDescriptors = false
+    package var lacksDescriptors = false
     /// Every change fails: the disk is read-only.
-    public var isReadOnly = false
+    package var isReadOnly = false
     /// The number of changing operations that succeed before the power loss; nil for no power loss.
-    public var operationsBeforeCrash: Int?
+    package var operationsBeforeCrash: Int?
     /// Whether a power loss that is due waits for the next sync.
     var crashesOnlyInSync = false
 
-    public init() {}
+    package init() {}
   }
 
   /// The current faults. A change also affects operations that are in progress.
-  public var faults: Faults {
+  package var faults: Faults {
     get { state.withLock { $0.faults } }
     set { state.withLock { $0.faults = newValue } }
   }
 
   /// The mark of all directories on this disk. Another mark simulates a copy.
-  public var mark: DirectoryMark? {
+  package var mark: DirectoryMark? {
     get { state.withLock { $0.mark } }
     set { state.withLock { $0.mark = newValue } }
   }
 
   /// The number of changing operations so far: creations, writes, syncs, truncations, renamings,
   /// removals.
-  public var operationCount: Int { state.withLock { $0.operationCount } }
+  package var operationCount: Int { state.withLock { $0.operationCount } }
 
   /// The operation at which the power has failed; nil while the disk works.
   package var interruption: FileError? { state.withLock { $0.interruption } }
@@ -68,7 +68,7 @@ public final class InMemoryDisk: Sendable {
   }
 
   /// Whether a power loss would lose nothing.
-  public var isSynced: Bool {
+  package var isSynced: Bool {
     state.withLock { $0.contents.directories.values.allSatisfy(\.isSynced) }
   }
 }

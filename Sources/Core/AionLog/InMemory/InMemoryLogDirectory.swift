@@ -2,9 +2,9 @@ import AionModel
 import Synchronization
 
 /// A directory of an `InMemoryDisk`.
-public struct InMemoryLogDirectory: LogDirectory {
-  public let disk: InMemoryDisk
-  public let path: String
+package struct InMemoryLogDirectory: LogDirectory {
+  package let disk: InMemoryDisk
+  package let path: String
 
   init(disk: InMemoryDisk, path: String) {
     self.disk = disk
@@ -12,15 +12,15 @@ public struct InMemoryLogDirectory: LogDirectory {
   }
 
   /// The top directory of a new disk.
-  public init() { self.init(disk: InMemoryDisk(), path: "/") }
+  package init() { self.init(disk: InMemoryDisk(), path: "/") }
 
   /// The mark of the disk; for a file, combined with the file's number.
-  public func mark(of name: String) -> DirectoryMark? {
+  package func mark(of name: String) -> DirectoryMark? {
     disk.state.withLock { $0.contents.mark(of: name, in: path, on: $0.mark) }
   }
 
   /// The names of files and directories in it, sorted.
-  public func names() throws(FileError) -> [String] {
+  package func names() throws(FileError) -> [String] {
     try disk.state.withLock { (state) throws(FileError) in
       try state.check(.list, path)
       return state.contents.names(in: path)
@@ -28,7 +28,7 @@ public struct InMemoryLogDirectory: LogDirectory {
   }
 
   /// A directory inside this one. A new directory is durable at once.
-  public func directory(
+  package func directory(
     _ name: String, creating: Bool
   ) throws(FileError) -> InMemoryLogDirectory {
     let inner = child(name)
@@ -43,7 +43,7 @@ public struct InMemoryLogDirectory: LogDirectory {
   }
 
   /// Creates a file. A crash removes it unless this directory has been synced.
-  public func create(_ name: String) throws(FileError) -> InMemoryLogFile {
+  package func create(_ name: String) throws(FileError) -> InMemoryLogFile {
     let file = try disk.state.withLock { (state) throws(FileError) in
       try state.checkDescriptors(.create, child(name))
       try state.begin(.create, child(name))
@@ -53,7 +53,7 @@ public struct InMemoryLogDirectory: LogDirectory {
   }
 
   /// Opens a file.
-  public func open(
+  package func open(
     _ name: String, for access: FileAccess
   ) throws(FileError) -> InMemoryLogFile {
     let file = try disk.state.withLock { (state) throws(FileError) in
@@ -68,7 +68,7 @@ public struct InMemoryLogDirectory: LogDirectory {
   }
 
   /// Renames a file and replaces the file that had the new name.
-  public func rename(_ name: String, to newName: String) throws(FileError) {
+  package func rename(_ name: String, to newName: String) throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.rename, child(name))
       try state.contents.rename(name, to: newName, in: path, at: .zero)
@@ -76,7 +76,7 @@ public struct InMemoryLogDirectory: LogDirectory {
   }
 
   /// Removes a name. Files that are open stay readable.
-  public func remove(_ name: String) throws(FileError) {
+  package func remove(_ name: String) throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.remove, child(name))
       try state.contents.remove(name, in: path, at: .zero)
@@ -84,7 +84,7 @@ public struct InMemoryLogDirectory: LogDirectory {
   }
 
   /// Makes the names in this directory durable.
-  public func sync() throws(FileError) {
+  package func sync() throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.sync, path)
       if state.faults.failsSync {
@@ -97,7 +97,7 @@ public struct InMemoryLogDirectory: LogDirectory {
   }
 
   /// Takes the lock. A crash of the disk releases it.
-  public func lock(_ name: String) throws(FileError) -> InMemoryLock {
+  package func lock(_ name: String) throws(FileError) -> InMemoryLock {
     let place = child(name)
     let ticket = try disk.state.withLock { (state) throws(FileError) in
       try state.check(.lock, place)
@@ -111,7 +111,7 @@ public struct InMemoryLogDirectory: LogDirectory {
 }
 
 /// Held while an in-memory directory is locked.
-public final class InMemoryLock: Sendable {
+package final class InMemoryLock: Sendable {
   private let disk: InMemoryDisk
   private let place: String
   /// Tells this lock from one that was taken after a crash, which this object must not release.

@@ -1,12 +1,12 @@
-public import AionModel
+package import AionModel
 import Synchronization
 
 /// A file of an `InMemoryDisk`.
-public final class InMemoryLogFile: LogFile {
+package final class InMemoryLogFile: LogFile {
   private let disk: InMemoryDisk
   /// Used only under the disk's lock.
   private let contents: FileContents
-  public let path: String
+  package let path: String
 
   init(disk: InMemoryDisk, contents: FileContents, path: String) {
     self.disk = disk
@@ -15,7 +15,7 @@ public final class InMemoryLogFile: LogFile {
   }
 
   /// Reads the bytes as programs see them, synced or not.
-  public func read(
+  package func read(
     into buffer: UnsafeMutableRawBufferPointer, at offset: ByteCount
   ) throws(FileError) -> ByteCount {
     // The lock's closure may not capture the buffer; the address does as well.
@@ -37,7 +37,7 @@ public final class InMemoryLogFile: LogFile {
   }
 
   /// Writes bytes; fewer than offered if `InMemoryDisk.Faults` says so.
-  public func write(
+  package func write(
     _ bytes: UnsafeRawBufferPointer, at offset: ByteCount
   ) throws(FileError) -> ByteCount {
     let offered = [UInt8](bytes)
@@ -58,7 +58,7 @@ public final class InMemoryLogFile: LogFile {
   }
 
   /// Makes the bytes durable.
-  public func sync() throws(FileError) {
+  package func sync() throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.sync, path)
       if state.faults.failsSync {
@@ -71,7 +71,7 @@ public final class InMemoryLogFile: LogFile {
   }
 
   /// Cuts the file, or extends it with zeros.
-  public func truncate(to size: ByteCount) throws(FileError) {
+  package func truncate(to size: ByteCount) throws(FileError) {
     try disk.state.withLock { (state) throws(FileError) in
       try state.begin(.truncate, path)
       contents.perform(.truncate(to: size.bytes), at: .zero)
@@ -79,7 +79,7 @@ public final class InMemoryLogFile: LogFile {
   }
 
   /// The size as programs see it.
-  public func size() throws(FileError) -> ByteCount {
+  package func size() throws(FileError) -> ByteCount {
     try disk.state.withLock { (state) throws(FileError) in
       try state.check(.size, path)
       return ByteCount(contents.bytes.count)

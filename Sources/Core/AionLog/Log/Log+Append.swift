@@ -1,5 +1,5 @@
 import AionModel
-public import AionRaft
+package import AionRaft
 
 extension Log {
   /// Writes a new hard state and new entries. They are durable once `sync` has returned.
@@ -16,7 +16,7 @@ extension Log {
   /// - Throws: `diskFull`, `entryTooLarge`, and `file` if too many files are open
   ///   (`LogFault.isPassing`); the log is then as it was before. `poisoned` after any other
   ///   failure.
-  public func append(hardState: HardState? = nil, entries: [Entry] = []) throws(LogFault) {
+  package func append(hardState: HardState? = nil, entries: [Entry] = []) throws(LogFault) {
     do throws(LogFault) { try write(hardState: hardState, entries: entries) } catch {
       // A full disk has changed nothing. Remove the old segments and snapshots that are kept only
       // for people (`LogLimits.historySize`), and try again.
@@ -56,7 +56,7 @@ extension Log {
   /// Makes all batches so far durable.
   ///
   /// - Throws: `poisoned`; the batches since the last sync may then be on the disk or not.
-  public func sync() throws(LogFault) {
+  package func sync() throws(LogFault) {
     try checkNotPoisoned()
     guard let segment = current, segment.syncedOffset < segment.offset else { return }
     do throws(FileError) { try segment.file.sync() } catch { throw poisoned(by: error) }

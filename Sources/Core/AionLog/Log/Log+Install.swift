@@ -1,5 +1,5 @@
 package import AionModel
-public import AionRaft
+package import AionRaft
 
 extension Log {
   /// Replaces the whole log, including all entries, by a snapshot from another member.
@@ -13,7 +13,7 @@ extension Log {
   /// - Parameter hardState: The newest hard state. It becomes durable, with a commit index of at
   ///   least the snapshot's.
   /// - Throws: `poisoned`. The member must acknowledge nothing afterwards.
-  public func install(
+  package func install(
     _ snapshot: IncomingSnapshot<Directory>, hardState: HardState?
   ) throws(LogFault) {
     try checkNotPoisoned()
@@ -37,7 +37,7 @@ extension Log {
   /// begun again after it, so older segments no longer connect.
   ///
   /// - Throws: `file`; files that remain take up space and do no harm.
-  public func removeSuperseded() throws(LogFault) {
+  package func removeSuperseded() throws(LogFault) {
     guard superseded == nil else { return }
     do throws(FileError) {
       for segment in closed {

@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 import AionRaft
 
 extension Log {
@@ -22,7 +22,7 @@ extension Log {
   /// - Throws: `damaged`, with the place; `file` if the system refuses (in use by another process,
   ///   read-only, not a directory, another owner); `diskFull`, only for an empty or a damaged
   ///   directory.
-  public static func open(
+  package static func open(
     _ directory: Directory, as identity: LogIdentity, beginning: GroupRecord? = nil,
     successor: Incarnation? = nil, limits: LogLimits = LogLimits(),
     replay: (any LogReplay<Directory>)? = nil, now: WallTime = .epoch

@@ -1,11 +1,11 @@
-public import AionModel
+package import AionModel
 
 extension Log {
   /// Records a snapshot that `SnapshotWriter.finish` has made durable.
   ///
   /// - Parameter pinned: Older snapshots to keep for now because they are being sent.
   /// - Throws: `file` if an older snapshot could not be removed.
-  public func noteSnapshot(
+  package func noteSnapshot(
     at index: LogIndex, keeping pinned: [LogIndex] = []
   ) throws(LogFault) {
     guard index > snapshotIndex else { return }
@@ -24,7 +24,7 @@ extension Log {
   ///
   /// - Returns: the names of the removed segments.
   @discardableResult
-  public func removeSegments(below index: LogIndex) throws(LogFault) -> [String] {
+  package func removeSegments(below index: LogIndex) throws(LogFault) -> [String] {
     let unneeded = removableSegments.prefix {
       $0.last.index < index && $0.last.index <= snapshotIndex
     }

@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 import AionRaft
 
 /// The temporary names of a segment that another thread prepares, and of one that the log prepares
@@ -7,14 +7,14 @@ let preparedAheadName = "ahead"
 let preparedInlineName = "next"
 
 /// A file for a future segment: filled with zeros and synced, under a temporary name.
-public struct PreparedSegment<Directory: LogDirectory>: Sendable {
+package struct PreparedSegment<Directory: LogDirectory>: Sendable {
   let file: Directory.File
   let temporaryName: String
   let size: ByteCount
 }
 
 /// The task of preparing a segment. It may run in another thread while the log is written.
-public struct SegmentPreparation<Directory: LogDirectory>: Sendable {
+package struct SegmentPreparation<Directory: LogDirectory>: Sendable {
   let directory: Directory
   let temporaryName: String
   let size: ByteCount
@@ -22,7 +22,7 @@ public struct SegmentPreparation<Directory: LogDirectory>: Sendable {
   /// Creates the file, fills it with zeros and syncs it.
   ///
   /// - Throws: `FileError`; the log then prepares the segment itself when it needs one.
-  public func run() throws(FileError) -> PreparedSegment<Directory> {
+  package func run() throws(FileError) -> PreparedSegment<Directory> {
     let file = try directory.create(temporaryName)
     do throws(FileError) {
       do throws(IncompleteWrite) { try file.writeZeros(.zero..<size) } catch { throw error.cause }
@@ -37,7 +37,7 @@ public struct SegmentPreparation<Directory: LogDirectory>: Sendable {
 
 extension Log {
   /// Whether at least half of the current segment is used, so that the next one should be prepared.
-  public var isNextSegmentDue: Bool {
+  package var isNextSegmentDue: Bool {
     guard let current else { return false }
     return current.offset.bytes * 2 >= limits.segmentSize.bytes
   }
@@ -46,7 +46,7 @@ extension Log {
   ///
   /// Nil if a segment is already prepared or being prepared, if that has failed, or if nothing is
   /// preallocated.
-  public func nextPreparation() -> SegmentPreparation<Directory>? {
+  package func nextPreparation() -> SegmentPreparation<Directory>? {
     guard limits.preallocation > .zero, prepared == nil, !isPreparing, !hasFailedToPrepare,
       poison == nil
     else { return nil }
@@ -57,7 +57,7 @@ extension Log {
   }
 
   /// Accepts the result of a preparation; nil if it failed.
-  public func adopt(_ segment: PreparedSegment<Directory>?) {
+  package func adopt(_ segment: PreparedSegment<Directory>?) {
     isPreparing = false
     // If its segment has begun without it, the next one may be prepared.
     hasFailedToPrepare = hasFailedToPrepare && segment == nil
@@ -92,7 +92,7 @@ extension Log {
   /// supersedes the old entries anyway, also at the next opening.
   ///
   /// - Precondition: the snapshot is durable and ends at `position`.
-  public func startOver(after position: LogPosition) throws(LogFault) {
+  package func startOver(after position: LogPosition) throws(LogFault) {
     try checkNotPoisoned()
     precondition(
       position.index <= snapshotIndex, "no snapshot to \(position.index), only \(snapshotIndex)")

@@ -1,5 +1,5 @@
-public import AionModel
-public import AionRaft
+package import AionModel
+package import AionRaft
 
 /// The durable log of one member. The log reads its segments once, when it is opened. After that it
 /// only writes.
@@ -8,19 +8,19 @@ public import AionRaft
 /// not synced is recovered completely or not at all. After a failed write or sync the log writes
 /// nothing more (`LogFault.poisoned`). A full disk or a lack of file descriptors only refuses
 /// appends (`LogFault.isPassing`).
-public final class Log<Directory: LogDirectory> {
+package final class Log<Directory: LogDirectory> {
   /// The member that the log belongs to. A log of another member is not opened.
-  public let identity: LogIdentity
+  package let identity: LogIdentity
   /// The sizes of segments and batches, and the number of snapshots to keep.
-  public let limits: LogLimits
+  package let limits: LogLimits
   /// The snapshots of the same directory. Any thread may use them.
-  public let snapshots: SnapshotStore<Directory>
+  package let snapshots: SnapshotStore<Directory>
 
   /// The directory of the segments, for messages.
-  public var path: String { directory.path }
+  package var path: String { directory.path }
 
   /// The record about the group; nil if the directory has none.
-  public private(set) var group: GroupRecord?
+  package private(set) var group: GroupRecord?
 
   let directory: Directory
   /// The data directory.
@@ -33,16 +33,16 @@ public final class Log<Directory: LogDirectory> {
   // than the access. No call that could reach the log is made during an access to them.
 
   /// The position of the newest entry.
-  @exclusivity(unchecked) public internal(set) var last: LogPosition
+  @exclusivity(unchecked) package internal(set) var last: LogPosition
   /// The newest hard state.
-  @exclusivity(unchecked) public internal(set) var hardState: HardState
+  @exclusivity(unchecked) package internal(set) var hardState: HardState
   /// The index of the newest snapshot that is known to be intact.
-  @exclusivity(unchecked) public internal(set) var snapshotIndex: LogIndex
+  @exclusivity(unchecked) package internal(set) var snapshotIndex: LogIndex
   /// The damaged snapshots. They are removed once a newer snapshot is durable, unless an intact one
   /// has replaced them.
   var damagedSnapshots: [LogIndex]
   /// The failure after which the log writes nothing more; nil if there was none.
-  @exclusivity(unchecked) public internal(set) var poison: FileError?
+  @exclusivity(unchecked) package internal(set) var poison: FileError?
 
   /// The segment that is being written; nil until there is room for one.
   @exclusivity(unchecked) var current: OpenSegment?
@@ -103,7 +103,7 @@ public final class Log<Directory: LogDirectory> {
   /// Replaces the record about the group, durably and atomically.
   ///
   /// - Throws: `diskFull` and `file`; the disk then has the old record or the new one.
-  public func save(_ group: GroupRecord) throws(LogFault) {
+  package func save(_ group: GroupRecord) throws(LogFault) {
     try checkNotPoisoned()
     try group.write(to: root)
     let before = self.group

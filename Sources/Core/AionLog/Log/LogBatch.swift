@@ -1,11 +1,11 @@
 import AionModel
-public import AionRaft
+package import AionRaft
 import AionWire
 
 /// The content of one batch.
-public struct LogBatch: Hashable, Sendable {
-  public var hardState: HardState?
-  public var entries: [Entry] = []
+package struct LogBatch: Hashable, Sendable {
+  package var hardState: HardState?
+  package var entries: [Entry] = []
 }
 
 extension LogBatch {

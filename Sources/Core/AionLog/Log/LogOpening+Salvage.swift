@@ -168,7 +168,7 @@ enum SetAside {
 
 extension LogDirectory {
   /// The damage of the small files. Of a record that is kept twice, one copy is intact.
-  public func damagedRecords() throws(LogFault) -> [LogDamage] {
+  package func damagedRecords() throws(LogFault) -> [LogDamage] {
     var damage = try GroupRecord.kept(in: self).damage + LogIdentity.kept(in: self).damage
     do throws(LogFault) { _ = try LogReach.read(from: self) } catch {
       guard case .damaged(let found) = error else { throw error }
@@ -178,7 +178,7 @@ extension LogDirectory {
   }
 
   /// The damaged files that a data directory keeps for people, relative to the directory.
-  public func filesSetAside() throws(FileError) -> [String] {
+  package func filesSetAside() throws(FileError) -> [String] {
     var found: [String] = []
     let present = try names()
     for folder in [logDirectoryName, "snapshots"] where present.contains(folder) {

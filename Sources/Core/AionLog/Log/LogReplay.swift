@@ -1,8 +1,8 @@
 public import AionModel
-public import AionRaft
+package import AionRaft
 
 /// Applies committed entries while a log is being opened, so that the log need not fit into memory.
-public protocol LogReplay<Directory>: AnyObject {
+package protocol LogReplay<Directory>: AnyObject {
   associatedtype Directory: LogDirectory
 
   /// How much of the log may stay in memory (`Entry.heldSize`). Once the log exceeds twice this

@@ -1,15 +1,15 @@
 public import AionModel
-public import AionRaft
+package import AionRaft
 
 /// The content of a data directory when it was opened.
-public struct Recovered: Sendable {
-  public var hardState: HardState
+package struct Recovered: Sendable {
+  package var hardState: HardState
   /// The newest intact snapshot. Read it with `log.snapshots.read(at:)`.
-  public var snapshot: SnapshotDescription?
+  package var snapshot: SnapshotDescription?
   /// All entries after the snapshot, in order and without gaps. With a `LogReplay`, only those
   /// after the last entry that it has applied.
-  public var entries: [Entry]
-  public var report: RecoveryReport
+  package var entries: [Entry]
+  package var report: RecoveryReport
 }
 
 /// A report on the state of a directory, for people and metrics.

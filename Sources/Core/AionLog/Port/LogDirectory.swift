@@ -1,9 +1,9 @@
-public import AionModel
+import AionModel
 
 /// The operations that the log needs on a directory. Names are single path components.
 ///
 /// A creation, renaming or removal is durable once `sync` has returned.
-public protocol LogDirectory: Sendable {
+package protocol LogDirectory: Sendable {
   associatedtype File: LogFile
   /// Keeps the directory locked while it exists.
   associatedtype Lock: Sendable
@@ -56,29 +56,29 @@ public protocol LogDirectory: Sendable {
 
 extension LogDirectory {
   /// The default, for locks that cannot be lost.
-  public func isHeld(_ lock: Lock, _ name: String) -> Bool { true }
+  package func isHeld(_ lock: Lock, _ name: String) -> Bool { true }
 
   /// The default, for directories that are never copied.
-  public func mark(of name: String) -> DirectoryMark? { nil }
+  package func mark(of name: String) -> DirectoryMark? { nil }
 
   /// The default, for directories that no other program changes.
-  public func isSameFile(_ file: File, as name: String) -> Bool { true }
+  package func isSameFile(_ file: File, as name: String) -> Bool { true }
 
   /// The default, for systems whose inodes do not change.
-  public func birth(of name: String) -> DirectoryMark? { mark(of: name) }
+  package func birth(of name: String) -> DirectoryMark? { mark(of: name) }
 }
 
 /// A number made from the inode of a file or directory and the moment of its creation.
 @frozen
-public struct DirectoryMark: Identity {
-  public var rawValue: UInt64
+package struct DirectoryMark: Identity {
+  package var rawValue: UInt64
 
   @inlinable
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
 /// The purpose for which a file is opened.
-public enum FileAccess: Hashable, Sendable {
+package enum FileAccess: Hashable, Sendable {
   case reading
   case updating
 }

@@ -1,10 +1,10 @@
-public import AionModel
+package import AionModel
 
 /// The operations that the log needs on an open file.
 ///
 /// One writer and any number of readers may use a file at the same time. Two writes never overlap.
 /// The file closes when its last reference is released.
-public protocol LogFile: AnyObject, Sendable {
+package protocol LogFile: AnyObject, Sendable {
   /// The path, for messages.
   var path: String { get }
 
@@ -36,5 +36,5 @@ public protocol LogFile: AnyObject, Sendable {
 
 extension LogFile {
   /// Does nothing.
-  public func beginWriteback(before end: ByteCount) {}
+  package func beginWriteback(before end: ByteCount) {}
 }

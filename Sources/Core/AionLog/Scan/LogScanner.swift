@@ -1,7 +1,7 @@
-public import AionModel
+package import AionModel
 
 /// The events of reading a log, in order.
-public enum LogEvent: Sendable {
+package enum LogEvent: Sendable {
   case segment(name: String, header: SegmentHeader)
   case batch(PayloadHeader, LogBatch)
   case seal(SegmentSeal)
@@ -15,7 +15,7 @@ public enum LogEvent: Sendable {
 ///
 /// Every record is verified by itself and against the others. A scanner also works beside a running
 /// writer.
-public struct LogScanner<Directory: LogDirectory> {
+package struct LogScanner<Directory: LogDirectory> {
   let directory: Directory
   let owner: SegmentHeader.Owner
   let limits: LogLimits
@@ -40,7 +40,7 @@ public struct LogScanner<Directory: LogDirectory> {
   ///   - directory: the data directory.
   ///   - index: entries up to this index are not needed, so segments without later entries are
   ///     skipped.
-  public init(
+  package init(
     _ directory: Directory, owner: SegmentHeader.Owner, limits: LogLimits = LogLimits(),
     after index: LogIndex = .zero
   ) throws(LogFault) {
@@ -75,7 +75,7 @@ public struct LogScanner<Directory: LogDirectory> {
   var isAtLastHeader: Bool { rejected != nil && waiting.isEmpty }
 
   /// The next event, or nil at the end of the log.
-  public mutating func next() throws(LogFault) -> LogEvent? {
+  package mutating func next() throws(LogFault) -> LogEvent? {
     if let event = announced.take() { return event }
     guard segment != nil else { return try beginSegment() }
     switch try nextRecord() {

@@ -1,14 +1,14 @@
-public import AionModel
+package import AionModel
 
 /// A snapshot that another member sends in chunks. It is stored under a temporary name.
 ///
 /// Synced chunks survive a crash, and `SnapshotStore.receive` continues after them. The snapshot
 /// has no effect until `Log.install` has put it in place.
-public final class IncomingSnapshot<Directory: LogDirectory> {
+package final class IncomingSnapshot<Directory: LogDirectory> {
   /// The position, size and checksum of the file that the sender has offered.
-  public let id: SnapshotFileID
+  package let id: SnapshotFileID
   /// The number of bytes that are received and synced.
-  public private(set) var synced: ByteCount
+  package private(set) var synced: ByteCount
   private var written: ByteCount
   /// Whether a sync has failed, after which the file is gone.
   package private(set) var isLost = false
@@ -53,14 +53,14 @@ public final class IncomingSnapshot<Directory: LogDirectory> {
   }
 
   /// Whether the snapshot is received and synced completely.
-  public var isWhole: Bool { synced == id.size }
+  package var isWhole: Bool { synced == id.size }
 
   /// Appends a chunk and syncs it.
   ///
   /// - Returns: false if the chunk does not follow the last one, or exceeds the size of the
   ///   snapshot. Nothing has then changed.
   /// - Throws: `diskFull` and `file`; the chunks that were synced before are kept.
-  public func append(_ bytes: [UInt8], at offset: ByteCount) throws(LogFault) -> Bool {
+  package func append(_ bytes: [UInt8], at offset: ByteCount) throws(LogFault) -> Bool {
     guard offset == written, offset + ByteCount(bytes.count) <= id.size else { return false }
     do throws(FileError) {
       do throws(IncompleteWrite) {
@@ -95,10 +95,10 @@ public final class IncomingSnapshot<Directory: LogDirectory> {
   }
 
   /// The received snapshot. Any thread may read it.
-  public var contents: ReceivedContents<Directory> { ReceivedContents(store: store, id: id) }
+  package var contents: ReceivedContents<Directory> { ReceivedContents(store: store, id: id) }
 
   /// Gives up the snapshot and removes the received part.
-  public func discard() {
+  package func discard() {
     // If the file cannot be removed now, the next `receive` of another snapshot removes it.
     try? store.directory.remove(name)
   }
@@ -116,13 +116,13 @@ public final class IncomingSnapshot<Directory: LogDirectory> {
 }
 
 /// A snapshot that is received completely but not yet in place.
-public struct ReceivedContents<Directory: LogDirectory>: Sendable {
+package struct ReceivedContents<Directory: LogDirectory>: Sendable {
   fileprivate let store: SnapshotStore<Directory>
   /// The file as it was offered; its bytes are not verified yet.
-  public let id: SnapshotFileID
+  package let id: SnapshotFileID
 
   /// Opens the snapshot. The reader verifies every byte.
-  public func read() throws(LogFault) -> SnapshotReader<Directory> {
+  package func read() throws(LogFault) -> SnapshotReader<Directory> {
     try SnapshotReader(store, id.position.index, name: id.partialName)
   }
 }
@@ -149,7 +149,7 @@ extension SnapshotFileID {
 extension SnapshotStore {
   /// Begins to receive a snapshot, or continues an interrupted transfer. Removes the parts of any
   /// other snapshot: a member receives one at a time.
-  public func receive(_ id: SnapshotFileID) throws(LogFault) -> IncomingSnapshot<Directory> {
+  package func receive(_ id: SnapshotFileID) throws(LogFault) -> IncomingSnapshot<Directory> {
     var isResumed = false
     do throws(FileError) {
       for name in try directory.names() where name.hasSuffix(SnapshotFileID.partialExtension) {

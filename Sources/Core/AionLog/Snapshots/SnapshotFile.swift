@@ -1,17 +1,17 @@
-public import AionModel
+package import AionModel
 import CCRC32C
 
 /// Identifies one snapshot file of one member. Two files of the same index have different
 /// checksums, because these cover the creation time and the ID of the member that wrote the file.
-public struct SnapshotFileID: Hashable, Sendable {
+package struct SnapshotFileID: Hashable, Sendable {
   /// The last entry that the snapshot includes.
-  public var position: LogPosition
+  package var position: LogPosition
   /// Bytes of the file.
-  public var size: ByteCount
+  package var size: ByteCount
   /// The checksum of the file's last record, which covers all records before it.
-  public var checksum: UInt32
+  package var checksum: UInt32
 
-  public init(position: LogPosition, size: ByteCount, checksum: UInt32) {
+  package init(position: LogPosition, size: ByteCount, checksum: UInt32) {
     self.position = position
     self.size = size
     self.checksum = checksum
@@ -19,8 +19,8 @@ public struct SnapshotFileID: Hashable, Sendable {
 }
 
 /// A complete snapshot file, to be sent as it is. It stays readable when its name is removed.
-public struct SnapshotFile<File: LogFile>: Sendable {
-  public let id: SnapshotFileID
+package struct SnapshotFile<File: LogFile>: Sendable {
+  package let id: SnapshotFileID
   private let file: File
 
   init(_ file: File, _ position: LogPosition, path: String) throws(LogFault) {
@@ -49,7 +49,7 @@ public struct SnapshotFile<File: LogFile>: Sendable {
   }
 
   /// Returns up to `count` bytes from `offset` on; fewer only at the end.
-  public func bytes(at offset: ByteCount, count: Int) throws(LogFault) -> [UInt8] {
+  package func bytes(at offset: ByteCount, count: Int) throws(LogFault) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: max(0, min(count, (id.size - offset).bytes)))
     do throws(FileError) {
       let filled = try bytes.withMutableBytes { (buffer) throws(FileError) in
@@ -67,7 +67,7 @@ extension SnapshotStore {
   /// Opens the snapshot of an index to send it to another member.
   ///
   /// - Throws: `file`; `damaged` if the last record is damaged. The receiver verifies the others.
-  public func file(at position: LogPosition) throws(LogFault) -> SnapshotFile<Directory.File> {
+  package func file(at position: LogPosition) throws(LogFault) -> SnapshotFile<Directory.File> {
     let file: Directory.File
     do throws(FileError) {
       file = try directory.open(Self.fileName(position.index), for: .reading)
@@ -79,6 +79,6 @@ extension SnapshotStore {
 }
 
 /// The checksum that files and transfers use: CRC-32C (Castagnoli).
-public func checksum(of bytes: [UInt8]) -> UInt32 {
+package func checksum(of bytes: [UInt8]) -> UInt32 {
   bytes.withBytes { aion_crc32c(0, $0.baseAddress, $0.count) }
 }

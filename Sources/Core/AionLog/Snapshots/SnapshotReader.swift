@@ -2,11 +2,11 @@ package import AionModel
 import AionRaft
 
 /// Reads one snapshot chunk by chunk, in the memory of one chunk, and verifies every record.
-public struct SnapshotReader<Directory: LogDirectory> {
-  public let description: SnapshotDescription
+package struct SnapshotReader<Directory: LogDirectory> {
+  package let description: SnapshotDescription
   package let cluster: ClusterID
   /// The last record. Set once all chunks have been read and match its totals.
-  public private(set) var footer: SnapshotFooter?
+  package private(set) var footer: SnapshotFooter?
 
   private let name: String
   private let index: LogIndex
@@ -118,7 +118,7 @@ public struct SnapshotReader<Directory: LogDirectory> {
 
 extension SnapshotReader {
   /// The records of the next chunk. After the last chunk nil, and `footer` is set.
-  public mutating func next() throws(LogFault) -> [UInt8]? {
+  package mutating func next() throws(LogFault) -> [UInt8]? {
     guard let header = try nextHeader() else { return nil }
     return [UInt8](try records(of: header))
   }

@@ -1,10 +1,10 @@
-public import AionModel
+package import AionModel
 import AionRaft
 
 /// The snapshots of one member.
 ///
 /// Writing a snapshot does not use the log, so another thread can do it while the log is written.
-public struct SnapshotStore<Directory: LogDirectory>: Sendable {
+package struct SnapshotStore<Directory: LogDirectory>: Sendable {
   let directory: Directory
   let owner: SegmentHeader.Owner
   let limits: LogLimits
@@ -24,7 +24,7 @@ public struct SnapshotStore<Directory: LogDirectory>: Sendable {
   }
 
   /// Opens the snapshots of a data directory for reading. This works beside a running writer.
-  public init(
+  package init(
     reading directory: Directory, owner: SegmentHeader.Owner, limits: LogLimits = LogLimits()
   ) throws(LogFault) {
     do throws(FileError) {
@@ -36,7 +36,7 @@ public struct SnapshotStore<Directory: LogDirectory>: Sendable {
   }
 
   /// The last included indexes of the snapshot files, oldest first. The files are not verified yet.
-  public func indexes() throws(LogFault) -> [LogIndex] {
+  package func indexes() throws(LogFault) -> [LogIndex] {
     do throws(FileError) {
       return try directory.names()
         .compactMap { numberInFileName($0, Self.fileExtension) }.map { LogIndex($0) }.sorted()
@@ -46,19 +46,19 @@ public struct SnapshotStore<Directory: LogDirectory>: Sendable {
   }
 
   /// Begins a snapshot. It takes effect once `finish` has returned.
-  public func write(
+  package func write(
     _ description: SnapshotDescription
   ) throws(LogFault) -> SnapshotWriter<Directory> {
     try SnapshotWriter(self, description)
   }
 
   /// Opens a snapshot. Only its header is verified yet.
-  public func read(at index: LogIndex) throws(LogFault) -> SnapshotReader<Directory> {
+  package func read(at index: LogIndex) throws(LogFault) -> SnapshotReader<Directory> {
     try SnapshotReader(self, index)
   }
 
   /// Verifies a complete snapshot in constant memory, without decompressing it.
-  public func verify(at index: LogIndex) throws(LogFault) -> VerifiedSnapshot {
+  package func verify(at index: LogIndex) throws(LogFault) -> VerifiedSnapshot {
     var reader = try read(at: index)
     while try reader.nextHeader() != nil {}
     guard let footer = reader.footer else { throw reader.damage(.unfinished) }
@@ -126,12 +126,12 @@ public struct SnapshotStore<Directory: LogDirectory>: Sendable {
 }
 
 /// A snapshot that is completely verified.
-public struct VerifiedSnapshot: Hashable, Sendable {
+package struct VerifiedSnapshot: Hashable, Sendable {
   /// The description in its header.
-  public var description: SnapshotDescription
+  package var description: SnapshotDescription
   /// Its last record: counts, lengths and the digest of its records.
-  public var footer: SnapshotFooter
+  package var footer: SnapshotFooter
 
   /// The index of the last entry that it includes.
-  public var index: LogIndex { description.metadata.position.index }
+  package var index: LogIndex { description.metadata.position.index }
 }

@@ -5,7 +5,7 @@ import AionRaft
 ///
 /// A crash before `finish` has returned leaves only a temporary file, which the next opening
 /// removes.
-public final class SnapshotWriter<Directory: LogDirectory> {
+package final class SnapshotWriter<Directory: LogDirectory> {
   private let store: SnapshotStore<Directory>
   private let index: LogIndex
   private let file: Directory.File
@@ -43,7 +43,7 @@ public final class SnapshotWriter<Directory: LogDirectory> {
   /// Appends a chunk that consists of `count` elements of repeated fields of the state's message.
   ///
   /// - Throws: `diskFull` and `file`; the writer cannot be used afterwards.
-  public func append(records chunk: [UInt8], count: Int) throws(LogFault) {
+  package func append(records chunk: [UInt8], count: Int) throws(LogFault) {
     guard !chunk.isEmpty else { return }
     guard chunk.count <= store.limits.maximumBatch.bytes else {
       throw .entryTooLarge(
@@ -70,7 +70,7 @@ public final class SnapshotWriter<Directory: LogDirectory> {
   }
 
   /// Writes the last record, and makes the snapshot durable under its final name.
-  public func finish(digest: SnapshotDigest) throws(LogFault) -> SnapshotFooter {
+  package func finish(digest: SnapshotDigest) throws(LogFault) -> SnapshotFooter {
     let footer = SnapshotFooter(
       offset: offset, chunks: chunks, records: records, unpackedBytes: unpackedBytes,
       frameBytes: frameBytes, chain: chain.value, tag: chain.tag, digest: digest)
@@ -87,7 +87,7 @@ public final class SnapshotWriter<Directory: LogDirectory> {
   }
 
   /// Gives up the snapshot and removes the written part.
-  public func abandon() {
+  package func abandon() {
     // If the file cannot be removed now, the next opening removes it.
     try? store.directory.remove(temporaryName)
   }

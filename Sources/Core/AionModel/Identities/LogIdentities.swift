@@ -97,25 +97,23 @@ public struct ClusterID: Identity {
 ///
 /// A member that lost its disk has a new incarnation, by which the others notice the loss.
 @frozen
-@_documentation(visibility: internal)
-public struct Incarnation: Identity {
-  public var rawValue: UInt64
+package struct Incarnation: Identity {
+  package var rawValue: UInt64
 
   @inlinable
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
 /// Counts the recoveries of a data directory. It increases each time the directory has lost
 /// acknowledged data and begins to recover (Docs/Internals/Decisions.md, 11). A new
 /// directory has 0.
 @frozen
-@_documentation(visibility: internal)
-public struct Generation: Identity {
-  public var rawValue: UInt64
+package struct Generation: Identity {
+  package var rawValue: UInt64
 
   @inlinable
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 
   @inlinable
-  public var next: Generation { Generation(rawValue: rawValue + 1) }
+  package var next: Generation { Generation(rawValue: rawValue + 1) }
 }

@@ -3,11 +3,11 @@
 import AionLog
 import AionModel
 import AionRaft
-public import AionWire
+package import AionWire
 
 extension Envelope {
   /// The encoded envelope.
-  public func encoded() -> [UInt8] {
+  package func encoded() -> [UInt8] {
     var writer = WireWriter(reservingCapacity: 128 + contentLength)
     encode(into: &writer)
     return writer.take()
@@ -26,14 +26,14 @@ extension Envelope {
   }
 
   /// - Throws: `WireError` if the bytes are no envelope. Unknown fields are skipped.
-  public init(decoding bytes: [UInt8]) throws(WireError) {
+  package init(decoding bytes: [UInt8]) throws(WireError) {
     self = try WireReader.reading(bytes) { (reader) throws(WireError) in
       try Envelope(from: &reader)
     }
   }
 
   /// Appends the fields of the envelope, without a length before them.
-  public func encode(into writer: inout WireWriter) {
+  package func encode(into writer: inout WireWriter) {
     writer.varint(1, from.rawValue)
     writer.varint(2, to.rawValue)
     writer.cluster(3, cluster)
@@ -56,7 +56,7 @@ extension Envelope {
   /// Reads fields to the end of the message.
   ///
   /// - Throws: As `init(decoding:)`.
-  public init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     var (from, to) = (ReplicaID(0), ReplicaID(0))
     var cluster = ClusterHalves()
     var incarnation = Incarnation(0)

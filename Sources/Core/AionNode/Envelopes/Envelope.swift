@@ -1,28 +1,28 @@
-public import AionLog
-public import AionModel
-public import AionRaft
+package import AionLog
+package import AionModel
+package import AionRaft
 
 /// A message from one member to another, with the sender's cluster and instance, by which the
 /// receiver decides whether to accept it.
-public struct Envelope: Hashable, Sendable {
-  public var from: ReplicaID
-  public var to: ReplicaID
+package struct Envelope: Hashable, Sendable {
+  package var from: ReplicaID
+  package var to: ReplicaID
   /// The sender's cluster.
-  public var cluster: ClusterID
+  package var cluster: ClusterID
   /// Identifies the sender's data directory.
-  public var incarnation: Incarnation
+  package var incarnation: Incarnation
   /// How often the sender's data directory has begun to recover.
-  public var generation: Generation
+  package var generation: Generation
   /// Whether the sender is recovering from data loss. Until it has recovered, only members that
   /// know this incarnation count its acknowledgements.
-  public var isRecovering: Bool
+  package var isRecovering: Bool
   /// The highest feature level that the sender knows.
-  public var knownLevel: FeatureLevel
-  public var body: Body
+  package var knownLevel: FeatureLevel
+  package var body: Body
   /// Only with a heartbeat, its reply or a granted vote.
   package var timing: Timing?
 
-  public init(
+  package init(
     from: ReplicaID, to: ReplicaID, cluster: ClusterID, incarnation: Incarnation,
     generation: Generation = 0, isRecovering: Bool = false, knownLevel: FeatureLevel = .first,
     _ body: Body
@@ -41,7 +41,7 @@ public struct Envelope: Hashable, Sendable {
   var instance: MemberInstance { .init(from, incarnation, generation) }
 
   /// The content of an envelope.
-  public enum Body: Hashable, Sendable {
+  package enum Body: Hashable, Sendable {
     /// A Raft message. If it was forwarded, its sender is not the envelope's.
     case raft(Message)
     /// Founders exchange introductions before any of them votes or acknowledges anything.
@@ -64,38 +64,38 @@ public struct Envelope: Hashable, Sendable {
 ///
 /// A member that begins to recover from data loss is a new instance of the same member. Votes and
 /// acknowledgements of its earlier instances no longer count.
-public typealias MemberInstance = GroupRecord.Life
+package typealias MemberInstance = GroupRecord.Life
 
 /// The instances that a founder knows. A founder is introduced once every other founder has sent it
 /// an introduction that contains its own instance.
-public struct Introduction: Hashable, Sendable {
+package struct Introduction: Hashable, Sendable {
   /// The known instances of members, the sender included.
-  public var instances: [MemberInstance]
+  package var instances: [MemberInstance]
   /// Whether the sender asks for an introduction in return.
-  public var wantsAnswer: Bool
+  package var wantsAnswer: Bool
 
-  public init(instances: [MemberInstance], wantsAnswer: Bool) {
+  package init(instances: [MemberInstance], wantsAnswer: Bool) {
     self.instances = instances
     self.wantsAnswer = wantsAnswer
   }
 }
 
 /// The request of a recovering member to be readmitted.
-public struct Readmission: Hashable, Sendable {
+package struct Readmission: Hashable, Sendable {
   /// The member's former incarnations, oldest first. Only its own directory knows them.
-  public var formers: [Incarnation]
+  package var formers: [Incarnation]
   /// The member's term, as far as its disk still has it. The member ignores leaders of earlier
   /// terms.
-  public var term: Term
+  package var term: Term
 
-  public init(formers: [Incarnation], term: Term) {
+  package init(formers: [Incarnation], term: Term) {
     self.formers = formers
     self.term = term
   }
 }
 
 /// Why an envelope was refused.
-public enum EnvelopeRefusal: Hashable, Sendable {
+package enum EnvelopeRefusal: Hashable, Sendable {
   /// The sender belongs to another cluster.
   case otherCluster(ClusterID)
   /// The group knows the sender's ID by another data directory: the sender's is new, or an old

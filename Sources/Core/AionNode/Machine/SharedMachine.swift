@@ -1,23 +1,23 @@
-public import AionCatalog
+package import AionCatalog
 package import AionModel
 import Synchronization
 
 /// The applied state, which any thread may read while the member's thread applies more entries.
 ///
 /// The lock is held for one command or one read, and never during a sync.
-public final class SharedMachine<Machine: StateMachine>: Sendable {
+package final class SharedMachine<Machine: StateMachine>: Sendable {
   private let state: Mutex<Machine>
 
   init(_ machine: Machine) { state = Mutex(machine) }
 
   /// The current state. Taking it costs the same, whatever the size of the state.
-  public var view: Machine.View { state.withLock { $0.view } }
+  package var view: Machine.View { state.withLock { $0.view } }
 
   /// The feature level of the current state.
   var featureLevel: FeatureLevel { state.withLock { Machine.featureLevel(of: $0.view) } }
 
   /// Runs a short read on the current state, under the lock.
-  public func read<Answer: Sendable, Failure: Error>(
+  package func read<Answer: Sendable, Failure: Error>(
     _ body: (Machine.View) throws(Failure) -> Answer
   ) throws(Failure) -> Answer {
     try state.withLock { state throws(Failure) in try body(state.view) }
@@ -46,15 +46,15 @@ public final class SharedMachine<Machine: StateMachine>: Sendable {
 }
 
 /// The applied state of the catalog.
-public typealias SharedCatalog = SharedMachine<ClusterState>
+package typealias SharedCatalog = SharedMachine<ClusterState>
 
 extension SharedMachine<ClusterState> {
   /// The current state. Taking it costs the same, whatever the size of the state.
-  public var snapshot: ClusterSnapshot { view }
+  package var snapshot: ClusterSnapshot { view }
 
   /// Runs a short read on the current state, under the lock. Unlike the generic `read`, it looks up
   /// no type at run time.
-  public func read<Answer: Sendable, Failure: Error>(
+  package func read<Answer: Sendable, Failure: Error>(
     _ body: (ClusterSnapshot) throws(Failure) -> Answer
   ) throws(Failure) -> Answer {
     try state.withLock { state throws(Failure) in try body(state.view) }

@@ -1,7 +1,7 @@
-public import AionCatalog
-public import AionLog
-public import AionModel
-public import AionRaft
+package import AionCatalog
+package import AionLog
+package import AionModel
+package import AionRaft
 
 /// Does the work of `StateMachine.decode(at:next:)`, for example on several threads.
 package typealias SnapshotDecoding<View> =
@@ -12,7 +12,7 @@ extension StateMachine {
   /// chunk of it is in memory.
   ///
   /// A crash in the middle leaves a temporary file that the next opening removes.
-  public static func write<Directory: LogDirectory>(
+  package static func write<Directory: LogDirectory>(
     _ view: View, _ metadata: SnapshotMetadata, to store: SnapshotStore<Directory>,
     now: WallTime = .epoch
   ) throws(LogFault) {
@@ -38,7 +38,7 @@ extension StateMachine {
   /// Reads a state from a snapshot file, and compares its digest with the one in the file.
   ///
   /// - Throws: The faults of reading; `undecodableSnapshot`; `wrongDigest`.
-  public static func read<Directory: LogDirectory>(
+  package static func read<Directory: LogDirectory>(
     _ index: LogIndex, from store: SnapshotStore<Directory>
   ) throws(NodeFault) -> View {
     try read(try NodeFault.wrapping { () throws(LogFault) in try store.read(at: index) })
@@ -65,7 +65,7 @@ extension ClusterSnapshot {
   /// Reads a state from a snapshot file, and compares its digest with the one in the file.
   ///
   /// - Throws: The faults of reading; `undecodableSnapshot`; `wrongDigest`.
-  public init<Directory: LogDirectory>(
+  package init<Directory: LogDirectory>(
     reading index: LogIndex, from store: SnapshotStore<Directory>
   ) throws(NodeFault) {
     self = try ClusterState.read(index, from: store)

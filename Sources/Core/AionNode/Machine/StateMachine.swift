@@ -127,26 +127,26 @@ public struct StateSummary: Hashable, Sendable {
 // MARK: - The catalog
 
 /// A member whose state machine is the catalog.
-public typealias CatalogNode<Directory: LogDirectory> = Node<Directory, ClusterState>
+package typealias CatalogNode<Directory: LogDirectory> = Node<Directory, ClusterState>
 /// The output of such a member.
-public typealias CatalogEffects = Effects<ClusterState>
+package typealias CatalogEffects = Effects<ClusterState>
 
 extension ClusterState: StateMachine {
   /// The empty catalog.
-  public init() { self.init(ClusterSnapshot()) }
+  package init() { self.init(ClusterSnapshot()) }
 
-  public static func decode(_ bytes: [UInt8]) throws(WireError) -> CommandBatch {
+  package static func decode(_ bytes: [UInt8]) throws(WireError) -> CommandBatch {
     try CommandBatch(decoding: bytes)
   }
 
-  public static func levels(of batch: CommandBatch) -> CommandLevels { batch.levels }
+  package static func levels(of batch: CommandBatch) -> CommandLevels { batch.levels }
 
-  public static func featureLevel(of view: ClusterSnapshot) -> FeatureLevel { view.featureLevel }
+  package static func featureLevel(of view: ClusterSnapshot) -> FeatureLevel { view.featureLevel }
 
   /// The same as `snapshot`.
-  public var view: ClusterSnapshot { snapshot }
+  package var view: ClusterSnapshot { snapshot }
 
-  public static func summary(of view: ClusterSnapshot) -> StateSummary {
+  package static func summary(of view: ClusterSnapshot) -> StateSummary {
     StateSummary(
       digest: SnapshotDigest(rawValue: view.digest.rawValue), catalogVersion: view.catalogVersion,
       counts: view.recordCounts().map { .init($0.kind.plural, $0.count) })
@@ -154,7 +154,7 @@ extension ClusterState: StateMachine {
 
   private static var chunkLength: Int { 256 << 10 }
 
-  public static func encode(
+  package static func encode(
     _ view: ClusterSnapshot, write: ([UInt8], Int) throws(LogFault) -> Void
   ) throws(LogFault) {
     var encoder = SnapshotEncoder(view)
@@ -167,13 +167,13 @@ extension ClusterState: StateMachine {
     }
   }
 
-  public static func decode(
+  package static func decode(
     at index: LogIndex, next: () throws(NodeFault) -> [UInt8]?
   ) throws(NodeFault) -> ClusterSnapshot {
     try decode(at: index, replacing: ClusterSnapshot(), next: next)
   }
 
-  public static func decode(
+  package static func decode(
     at index: LogIndex, replacing former: ClusterSnapshot, next: () throws(NodeFault) -> [UInt8]?
   ) throws(NodeFault) -> ClusterSnapshot {
     var decoder = SnapshotDecoder()

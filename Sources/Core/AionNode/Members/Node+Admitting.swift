@@ -1,16 +1,16 @@
-public import AionLog
-public import AionModel
-public import AionRaft
+package import AionLog
+package import AionModel
+package import AionRaft
 
 /// A process that asks to join a group.
-public struct Newcomer: Hashable, Sendable {
-  public var name: String
+package struct Newcomer: Hashable, Sendable {
+  package var name: String
   /// The address for other members: host:port.
-  public var address: String
+  package var address: String
   /// The highest feature level that the process knows.
-  public var knownLevel: FeatureLevel
+  package var knownLevel: FeatureLevel
 
-  public init(name: String, address: String, knownLevel: FeatureLevel = .newest) {
+  package init(name: String, address: String, knownLevel: FeatureLevel = .newest) {
     self.name = name
     self.address = address
     self.knownLevel = knownLevel
@@ -18,7 +18,7 @@ public struct Newcomer: Hashable, Sendable {
 }
 
 /// The answer to a process that asks to join.
-public enum Admission: Hashable, Sendable {
+package enum Admission: Hashable, Sendable {
   /// The process is a member already: it was added, and has sent no message since.
   case present(ReplicaID)
   /// The process becomes a member once this change is applied, under an ID that was never used.
@@ -32,7 +32,7 @@ extension Node {
   /// - Throws: `notLeader`; `membershipRefused`, where `changeInProgress` is temporary; `other` if
   ///   the name is taken, if the group is full, or if the process does not know the group's feature
   ///   level; `invalidName`.
-  public func admission(of newcomer: Newcomer) throws(ClusterError) -> Admission {
+  package func admission(of newcomer: Newcomer) throws(ClusterError) -> Admission {
     guard raft.roleName == .leader else { throw notLeader }
     guard raft.isReadyForConfigurationChange, pendingMembership == nil, applied >= registrationIndex
     else { throw .membershipRefused(.changeInProgress) }
@@ -81,7 +81,7 @@ extension Node {
   }
 
   /// The change that adds a member as a learner and records its name and address.
-  public func addition(of contact: GroupRecord.Contact) -> ConfigurationChange {
+  package func addition(of contact: GroupRecord.Contact) -> ConfigurationChange {
     // The log of a group of one does not have the leader's own address yet.
     let own = contacts.filter { $0.replica == raft.id }
     return ConfigurationChange(
@@ -116,7 +116,7 @@ extension Node {
   }
 
   /// An ID above all that members have or had.
-  public var unusedID: ReplicaID {
+  package var unusedID: ReplicaID {
     let used =
       group.lives.map(\.replica) + group.contacts.map(\.replica) + raft.membership.members
       + [group.lastMember, raft.id]

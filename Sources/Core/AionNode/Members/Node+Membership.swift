@@ -1,5 +1,5 @@
-public import AionModel
-public import AionRaft
+package import AionModel
+package import AionRaft
 
 /// A membership change whose caller waits for the reply.
 struct PendingMembership {
@@ -18,7 +18,7 @@ extension Node {
   /// refused (`notIntroduced`).
   ///
   /// - Parameter now: The proposer's wall clock. The entry stores it for people.
-  public mutating func changeMembership(
+  package mutating func changeMembership(
     _ change: ConfigurationChange, _ id: SubmissionID, at now: WallTime,
     effects: inout Effects<Machine>
   ) {

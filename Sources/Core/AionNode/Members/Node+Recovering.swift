@@ -1,4 +1,4 @@
-public import AionLog
+package import AionLog
 import AionModel
 import AionRaft
 
@@ -16,7 +16,7 @@ struct PendingReadmission {
 }
 
 /// The beginning or the end of a member's recovery.
-public enum RecoveryChange: Hashable, Sendable {
+package enum RecoveryChange: Hashable, Sendable {
   /// The member has lost data. Its votes and acknowledgements do not count until it has recovered.
   case began(damage: String)
   /// The member has everything again that the group counts on.
@@ -25,7 +25,7 @@ public enum RecoveryChange: Hashable, Sendable {
 
 extension Node {
   /// The damage of this member; nil unless it is recovering.
-  public var recovery: GroupRecord.Recovery? { raft.isRecovering ? group.recovery : nil }
+  package var recovery: GroupRecord.Recovery? { raft.isRecovering ? group.recovery : nil }
 
   /// Renews the mark by which the next opening tells the directory from an older copy. A member
   /// that writes nothing leaves its disk alone: a copy then lacks nothing.

@@ -1,5 +1,5 @@
 import AionLog
-public import AionModel
+package import AionModel
 import AionRaft
 
 // A group may use only features that all of its members know (Docs/Operating/Upgrading.md). The
@@ -7,11 +7,11 @@ import AionRaft
 // every member has just reported that it knows the new one.
 
 /// The highest feature level that a member knows; nil if the member does not respond.
-public struct MemberLevel: Hashable, Sendable, Codable {
-  public var replica: ReplicaID
-  public var level: FeatureLevel?
+package struct MemberLevel: Hashable, Sendable, Codable {
+  package var replica: ReplicaID
+  package var level: FeatureLevel?
 
-  public init(replica: ReplicaID, level: FeatureLevel?) {
+  package init(replica: ReplicaID, level: FeatureLevel?) {
     self.replica = replica
     self.level = level
   }
@@ -20,7 +20,7 @@ public struct MemberLevel: Hashable, Sendable, Codable {
 extension Node {
   /// The feature levels of the members, by ascending ID. A follower knows only the levels of
   /// members that have sent it messages lately.
-  public var memberLevels: [MemberLevel] {
+  package var memberLevels: [MemberLevel] {
     raft.membership.members.map { replica in
       let level =
         replica == raft.id

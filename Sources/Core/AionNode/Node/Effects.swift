@@ -1,49 +1,49 @@
-public import AionLog
-public import AionModel
-public import AionRaft
+package import AionLog
+package import AionModel
+package import AionRaft
 
 /// The output of a member: replies, messages, and work for other threads.
-public struct Effects<Machine: StateMachine> {
+package struct Effects<Machine: StateMachine> {
   /// Replies to proposals. The entry of an accepted one is synced and applied.
-  public var replies: [Reply<Machine.Outcome>] = []
+  package var replies: [Reply<Machine.Outcome>] = []
   /// Replies to membership changes, with the resulting membership.
-  public var membershipReplies: [Reply<Membership>] = []
+  package var membershipReplies: [Reply<Membership>] = []
   /// The changes that were applied, in order.
-  public var changes: [Machine.Change] = []
+  package var changes: [Machine.Change] = []
   /// The encoded command of each change.
-  public var changeCommands: [[UInt8]] = []
+  package var changeCommands: [[UInt8]] = []
   /// The time at which each change was proposed, by the proposer's clock.
-  public var changeTimes: [WallTime] = []
+  package var changeTimes: [WallTime] = []
   /// Answers to reads.
-  public var reads: [ReadOutcome] = []
+  package var reads: [ReadOutcome] = []
   /// Envelopes to other members, in order. Send them after those that `Node.sendAtOnce` has
   /// received. What they acknowledge is synced.
-  public var envelopes: [Envelope] = []
+  package var envelopes: [Envelope] = []
   /// The role of this member and its leader, if either has changed; only the latest.
-  public var leadership: NodeLeadership?
+  package var leadership: NodeLeadership?
   /// The membership, if it has changed; only the latest.
-  public var membership: Membership?
+  package var membership: Membership?
   /// Names and addresses of the members, if the log has new ones.
-  public var contacts: [GroupRecord.Contact]?
+  package var contacts: [GroupRecord.Contact]?
   /// Envelopes that this member refused, and refusals that it received.
-  public var refusals: [Refused] = []
+  package var refusals: [Refused] = []
   /// Whether a recovery has begun or ended; only the latest. `Node.recoveryReport` says what
   /// opening found.
-  public var recovery: RecoveryChange?
+  package var recovery: RecoveryChange?
   /// The index of a snapshot from another member that has replaced the state. Readers that follow
   /// `changes` must start again from that state.
-  public var installed: LogIndex?
+  package var installed: LogIndex?
   /// Work for another thread.
-  public var work: [BackgroundWork<Machine>] = []
+  package var work: [BackgroundWork<Machine>] = []
   /// Faults that did no harm.
-  public var warnings: [LogFault] = []
+  package var warnings: [LogFault] = []
 
   /// An empty output.
-  public init() {}
+  package init() {}
 
   /// Removes everything, and keeps the memory for the next round.
   @inlinable
-  public mutating func removeAll() {
+  package mutating func removeAll() {
     replies.removeAllUnlessEmpty()
     membershipReplies.removeAllUnlessEmpty()
     changes.removeAllUnlessEmpty()
@@ -63,7 +63,7 @@ public struct Effects<Machine: StateMachine> {
 }
 
 /// The answer to a read.
-public enum ReadOutcome: Hashable, Sendable {
+package enum ReadOutcome: Hashable, Sendable {
   /// The state has applied at least `index`. It includes every write that was acknowledged before
   /// the read was requested.
   case ready(ReadID, index: LogIndex)
@@ -72,39 +72,39 @@ public enum ReadOutcome: Hashable, Sendable {
 }
 
 /// The role of a member, and the leader that it knows.
-public struct NodeLeadership: Hashable, Sendable {
+package struct NodeLeadership: Hashable, Sendable {
   /// The role of this member.
-  public var role: RoleName
+  package var role: RoleName
   /// Nil while the member knows no leader.
-  public var leader: ReplicaID?
+  package var leader: ReplicaID?
   /// The term in which the role holds.
-  public var term: Term
+  package var term: Term
   /// Of a leader: the index of its first entry. It follows from the term, and is not compared.
   package var termStart = LogIndex.zero
 
-  public init(role: RoleName, leader: ReplicaID?, term: Term) {
+  package init(role: RoleName, leader: ReplicaID?, term: Term) {
     self.role = role
     self.leader = leader
     self.term = term
   }
 
-  public static func == (left: Self, right: Self) -> Bool {
+  package static func == (left: Self, right: Self) -> Bool {
     (left.role, left.leader, left.term) == (right.role, right.leader, right.term)
   }
 
-  public func hash(into hasher: inout Hasher) { hasher.combine(term) }
+  package func hash(into hasher: inout Hasher) { hasher.combine(term) }
 }
 
 /// An envelope that was refused.
-public struct Refused: Hashable, Sendable {
+package struct Refused: Hashable, Sendable {
   /// The other member.
-  public var replica: ReplicaID
+  package var replica: ReplicaID
   /// Why the envelope was refused.
-  public var reason: EnvelopeRefusal
+  package var reason: EnvelopeRefusal
   /// Whether another member has refused this one, and not the reverse.
-  public var isOwn: Bool
+  package var isOwn: Bool
 
-  public init(replica: ReplicaID, reason: EnvelopeRefusal, isOwn: Bool) {
+  package init(replica: ReplicaID, reason: EnvelopeRefusal, isOwn: Bool) {
     self.replica = replica
     self.reason = reason
     self.isOwn = isOwn
@@ -112,7 +112,7 @@ public struct Refused: Hashable, Sendable {
 }
 
 /// Long work, which the member's thread must not do itself.
-public enum BackgroundWork<Machine: StateMachine>: Sendable {
+package enum BackgroundWork<Machine: StateMachine>: Sendable {
   /// Write a snapshot (`StateMachine.write`), then call `Node.snapshotEnded`.
   case snapshot(Machine.View, SnapshotMetadata)
 }

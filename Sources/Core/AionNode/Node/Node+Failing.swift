@@ -4,7 +4,7 @@ import AionRaft
 
 extension Node {
   /// The path of the log, for messages.
-  public var path: String { log.path }
+  package var path: String { log.path }
 
   /// Handles a fault of the log. A full disk and a lack of file descriptors are temporary. Any
   /// other fault ends the writing for good.

@@ -1,5 +1,5 @@
-public import AionLog
-public import AionModel
+package import AionLog
+package import AionModel
 import AionRaft
 
 extension Node {
@@ -17,7 +17,7 @@ extension Node {
   /// - Throws: The faults of `Log.open`; `otherFounders` if the directory was started with others;
   ///   `undecodableSnapshot` and `inconsistent` if the files are intact and their contents cannot
   ///   be used. The files stay as they are.
-  public init(
+  package init(
     opening directory: Directory, as identity: LogIdentity, beginning: NodeBeginning? = nil,
     options: NodeOptions = NodeOptions(), seed: UInt64, now: WallTime = .epoch,
     observer: OpeningObserver? = nil
@@ -145,7 +145,7 @@ extension Node {
 
   /// Applies the entries that opening has not applied. A single voter elects itself, and one of
   /// several asks for pre-votes within a third of the election timeout.
-  public mutating func start(effects: inout Effects<Machine>) {
+  package mutating func start(effects: inout Effects<Machine>) {
     for change in replayedChanges { learn(from: change, effects: &effects) }
     noteContacts(from: replayedChanges, effects: &effects)
     // The entries also name members that have left since.

@@ -1,11 +1,11 @@
 import AionLog
-public import AionModel
-public import AionRaft
+package import AionModel
+package import AionRaft
 
 extension Node {
   /// Reports that one tick of the clock has passed, for elections, heartbeats, and requests whose
   /// answer may have been lost.
-  public mutating func tick(effects: inout Effects<Machine>) {
+  package mutating func tick(effects: inout Effects<Machine>) {
     guard fault == nil else { return }
     guard isIntroduced else { return introduce(effects: &effects) }
     saveGroup(effects: &effects)
@@ -25,7 +25,7 @@ extension Node {
 
   /// Handles an envelope of another member. Ignores it if it is for another member, and refuses it
   /// if its sender is no member of the cluster.
-  public mutating func receive(_ envelope: Envelope, effects: inout Effects<Machine>) {
+  package mutating func receive(_ envelope: Envelope, effects: inout Effects<Machine>) {
     handle(envelope, effects: &effects)
     advance(effects: &effects)
   }
@@ -34,7 +34,7 @@ extension Node {
   ///
   /// - Parameter writesFollow: Whether `propose` is called soon. The new commit index is then
   ///   piggybacked on its entries instead of being sent alone.
-  public mutating func receive(
+  package mutating func receive(
     _ envelopes: [Envelope], writesFollow: Bool = false, effects: inout Effects<Machine>
   ) {
     // The commit of a membership change must leave before this member saves it, and a follower
@@ -73,7 +73,7 @@ extension Node {
   }
 
   /// Reports that the transport could not deliver to a member.
-  public mutating func peerUnreachable(_ replica: ReplicaID, effects: inout Effects<Machine>) {
+  package mutating func peerUnreachable(_ replica: ReplicaID, effects: inout Effects<Machine>) {
     guard fault == nil else { return }
     knownLevels.forget(replica)
     step(.unreachable(replica), effects: &effects)
@@ -83,7 +83,7 @@ extension Node {
 
   /// Reports that the connection to a member broke, as it does when the member's process ends. A
   /// follower of that member campaigns soon, instead of waiting for its full election timeout.
-  public mutating func peerLost(_ replica: ReplicaID, effects: inout Effects<Machine>) {
+  package mutating func peerLost(_ replica: ReplicaID, effects: inout Effects<Machine>) {
     guard fault == nil else { return }
     knownLevels.forget(replica)
     step(.lost(replica), effects: &effects)
@@ -94,7 +94,7 @@ extension Node {
   /// Requests a linearizable read. The answer is in `Effects.reads`.
   ///
   /// - Parameter read: Identifies the read to the caller. Use a new ID for a retry.
-  public mutating func read(_ read: ReadID, effects: inout Effects<Machine>) {
+  package mutating func read(_ read: ReadID, effects: inout Effects<Machine>) {
     if let fault {
       let error = ClusterError.storageFailed(path: path, reason: "\(fault)")
       return effects.reads.append(.failed(read, error))

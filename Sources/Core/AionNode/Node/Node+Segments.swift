@@ -1,9 +1,9 @@
-public import AionLog
+package import AionLog
 
 extension Node {
   /// The job that prepares the next segment, once the current one is half full. Run it on another
   /// thread and pass its result to `adopt`. Without it the log prepares a smaller segment itself.
-  public mutating func nextSegmentPreparation() -> SegmentPreparation<Directory>? {
+  package mutating func nextSegmentPreparation() -> SegmentPreparation<Directory>? {
     log.isNextSegmentDue ? log.nextPreparation() : nil
   }
 
@@ -11,7 +11,7 @@ extension Node {
   package var isNextSegmentDue: Bool { log.isNextSegmentDue }
 
   /// Takes the result of a preparation; nil if it failed.
-  public mutating func adopt(_ segment: PreparedSegment<Directory>?) { log.adopt(segment) }
+  package mutating func adopt(_ segment: PreparedSegment<Directory>?) { log.adopt(segment) }
 
   /// As `Log.advancedReach`.
   package var advancedReach: LogReach? { log.advancedReach }

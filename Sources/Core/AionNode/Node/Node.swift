@@ -1,7 +1,7 @@
-public import AionCatalog
-public import AionLog
-public import AionModel
-public import AionRaft
+package import AionCatalog
+package import AionLog
+package import AionModel
+package import AionRaft
 
 /// One member of a group of one to seven: Raft core, log and state machine, synchronous and
 /// deterministic.
@@ -17,19 +17,19 @@ public import AionRaft
 /// calls `advance`, which does the work that the core asks for. It writes to its disk through
 /// `LogDirectory`, and returns everything else in `Effects`. It uses no clock and no threads, so
 /// the simulator and `DurableControlPlane` both run this type.
-public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
+package struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// The options that the member was opened with.
-  public let options: NodeOptions
+  package let options: NodeOptions
 
   /// The applied state, which any thread may read.
-  public let machine: SharedMachine<Machine>
+  package let machine: SharedMachine<Machine>
 
   var raft: RaftCore
   /// The core as it was before it received the snapshot that is being installed.
   var coreBeforeSnapshot: RaftCore?
   let log: Log<Directory>
   /// The findings and repairs of the opening.
-  public let recoveryReport: RecoveryReport
+  package let recoveryReport: RecoveryReport
   var pending = PendingProposals<Machine.Command>()
   var commandsInDoubt: [Machine.Command] = []
   var pendingMembership: PendingMembership?
@@ -77,25 +77,25 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// The highest feature level that this leader has proposed.
   var proposedLevel = FeatureLevel.first
   /// The names and addresses that members state for themselves. The owner keeps them up to date.
-  public var contacts: [GroupRecord.Contact] = [] {
+  package var contacts: [GroupRecord.Contact] = [] {
     didSet { contacts = contacts.map(\.shortened) }
   }
 
   /// Sends envelopes that need not wait: messages before the next sync, so that the network works
   /// while the disk does, and acknowledgements before the next entries are applied. If it is nil,
   /// they are in `Effects.envelopes`.
-  public var sendAtOnce: ((_ envelopes: [Envelope]) -> Void)?
+  package var sendAtOnce: ((_ envelopes: [Envelope]) -> Void)?
 
   /// Names and addresses of other members, for callers that are redirected. The owner keeps them up
   /// to date.
-  public var names: [ReplicaID: PeerName] = [:]
+  package var names: [ReplicaID: PeerName] = [:]
 
   /// The hard state that is written with the next log batch. No vote or acknowledgement depends on
   /// it.
   var unsavedHardState: HardState?
 
   /// The last entry that the state machine has applied.
-  public internal(set) var applied: LogIndex
+  package internal(set) var applied: LogIndex
   /// The encoded size of the commands that were applied since a snapshot was last begun.
   var sizeSinceSnapshot = ByteCount.zero
   /// The value of that size at which the next snapshot begins. A small disk lowers it.
@@ -119,15 +119,15 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   /// Membership changes that opening has applied, and that `start` has yet to record.
   var replayedChanges: [ConfigurationChange] = []
   /// Whether a snapshot is being written. It is until `snapshotEnded` is called.
-  public internal(set) var isWritingSnapshot = false
+  package internal(set) var isWritingSnapshot = false
 
   /// Why the member has stopped writing; nil while it writes.
-  public internal(set) var fault: NodeFault?
+  package internal(set) var fault: NodeFault?
   /// Why the last log batch could not be written, if the reason is temporary. The next batch tries
   /// again.
-  public internal(set) var shortage: LogFault?
+  package internal(set) var shortage: LogFault?
   /// Whether the disk was full at the last log batch.
-  public var isDiskFull: Bool { if case .diskFull? = shortage { true } else { false } }
+  package var isDiskFull: Bool { if case .diskFull? = shortage { true } else { false } }
 
   // Counted since the opening
   var syncedBatches = 0
@@ -142,31 +142,31 @@ public struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
 
 extension Node where Directory: LogDirectory {
   /// Cluster, member and name, as written in every segment and snapshot.
-  public var identity: LogIdentity { log.identity }
+  package var identity: LogIdentity { log.identity }
 
   /// Identifies this member's data directory.
-  public var incarnation: Incarnation { group.incarnation }
+  package var incarnation: Incarnation { group.incarnation }
 
   /// The instance of this member: its ID, and the incarnation and generation of its data directory.
-  public var instance: MemberInstance { .init(raft.id, group.incarnation, group.generation) }
+  package var instance: MemberInstance { .init(raft.id, group.incarnation, group.generation) }
 
   /// The snapshot files. Any thread may use them.
-  public var snapshots: SnapshotStore<Directory> { log.snapshots }
+  package var snapshots: SnapshotStore<Directory> { log.snapshots }
 
   /// The last entry that the newest snapshot includes; 0 without a snapshot.
-  public var snapshotIndex: LogIndex { raft.snapshot.position.index }
+  package var snapshotIndex: LogIndex { raft.snapshot.position.index }
 
   /// The membership in force here.
-  public var membership: Membership { raft.membership }
+  package var membership: Membership { raft.membership }
 
   /// The leader's progress of each member, by ascending ID; empty on other members.
-  public var progress: [RaftStatus.Member] { raft.status.members }
+  package var progress: [RaftStatus.Member] { raft.status.members }
 
   /// Names and addresses of the members, as the log has them, by ascending ID.
-  public var memberContacts: [GroupRecord.Contact] { group.contacts }
+  package var memberContacts: [GroupRecord.Contact] { group.contacts }
 
   /// The known instances of members and former members, by ascending ID.
-  public var instances: [MemberInstance] { group.lives }
+  package var instances: [MemberInstance] { group.lives }
 
   /// Whether a copy of this directory would be recognised as a copy: the disk has recorded the
   /// directory's place, and other members count on it. No other member counts on one that is alone.
@@ -182,5 +182,5 @@ extension Node where Directory: LogDirectory {
 
 extension Node where Machine == ClusterState {
   /// The applied state, which any thread may read.
-  public var catalog: SharedCatalog { machine }
+  package var catalog: SharedMachine<ClusterState> { machine }
 }

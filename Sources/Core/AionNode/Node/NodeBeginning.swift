@@ -1,7 +1,7 @@
-public import AionModel
+package import AionModel
 
 /// How a member starts in an empty directory.
-public enum NodeBeginning: Hashable, Sendable {
+package enum NodeBeginning: Hashable, Sendable {
   /// As one of the founders of a group. Give every founder the same list. It is written into the
   /// directory before anything else, and a later opening with another list is refused.
   case bootstrap([ReplicaID])

@@ -1,35 +1,35 @@
-public import AionLog
-public import AionModel
-public import AionRaft
+package import AionLog
+package import AionModel
+package import AionRaft
 
 /// The options of a member.
-public struct NodeOptions: Hashable, Sendable {
+package struct NodeOptions: Hashable, Sendable {
   /// The timeouts and limits of the Raft core.
-  public var raft: RaftOptions
+  package var raft: RaftOptions
   /// The sizes of segments and batches, and the number of snapshots to keep.
-  public var log: LogLimits
+  package var log: LogLimits
   /// The encoded size of the commands in one log batch. A single larger command is still written.
-  public var batchSize: ByteCount
+  package var batchSize: ByteCount
   /// The member writes a snapshot when the commands since the newest one have this encoded size.
-  public var snapshotAfter: ByteCount
+  package var snapshotAfter: ByteCount
   /// The number of entries before the newest snapshot that stay in memory, for members that lag.
-  public var keptEntries: Int
+  package var keptEntries: Int
   /// The size in memory of these entries, and of the applied ones after that snapshot. Older ones
   /// are removed, unless this member leads and a follower that answers lacks them.
-  public var keptSize = ByteCount.mebibytes(64)
+  package var keptSize = ByteCount.mebibytes(64)
   /// The size of the log entries in memory while a directory is opened. For a short time it can be
   /// twice as much.
-  public var replayWindow = ByteCount.mebibytes(16)
+  package var replayWindow = ByteCount.mebibytes(16)
   /// The size of the chunks in which a snapshot is sent, one in each envelope.
-  public var snapshotChunk = ByteCount.kibibytes(256)
+  package var snapshotChunk = ByteCount.kibibytes(256)
   /// The size of the chunks that are sent and not yet synced by the receiver.
-  public var snapshotWindow = ByteCount.mebibytes(1)
+  package var snapshotWindow = ByteCount.mebibytes(1)
   /// Ticks without an answer after which the receiver of a snapshot counts as unreachable. They
   /// double with each transfer that ends so. After a snapshot that could not be written, a leader
   /// waits as long before it tries again.
-  public var snapshotTimeout = 60
+  package var snapshotTimeout = 60
   /// Whether the directory was moved while no process had it open. It is not a copy then.
-  public var isMoved = false
+  package var isMoved = false
   /// False for a process without a network. It opens only the directory of a group's only voter.
   package var hasPeers = true
   /// Whether the copy of a lone member's directory writes nothing until its owner calls `skip`.
@@ -39,7 +39,7 @@ public struct NodeOptions: Hashable, Sendable {
   package var markRenewal = 600
   /// The highest feature level that this member reports. Only simulations lower it, to run an
   /// earlier release.
-  public var knownLevel = FeatureLevel.newest
+  package var knownLevel = FeatureLevel.newest
 
   /// The length of a tick, by which measured times become timeouts.
   package var tick = Duration.milliseconds(100)
@@ -51,7 +51,7 @@ public struct NodeOptions: Hashable, Sendable {
   var readTimeout: Int { raft.electionTicks + raft.electionJitterTicks }
 
   /// Turns `raft.forwardsProposals` off: a follower refuses proposals and names the leader.
-  public init(
+  package init(
     raft: RaftOptions = RaftOptions(), log: LogLimits = LogLimits(),
     batchSize: ByteCount = .mebibytes(4), snapshotAfter: ByteCount = .mebibytes(256),
     keptEntries: Int = 10_000

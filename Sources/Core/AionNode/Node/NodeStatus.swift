@@ -1,55 +1,55 @@
-public import AionLog
-public import AionModel
-public import AionRaft
+package import AionLog
+package import AionModel
+package import AionRaft
 
 /// The state of a member at one moment.
-public struct NodeStatus: Hashable, Sendable {
+package struct NodeStatus: Hashable, Sendable {
   /// The newest Raft term that this member knows.
-  public var term: Term
+  package var term: Term
   /// Its role in that term.
-  public var role: RoleName
+  package var role: RoleName
   /// Nil while the member knows no leader.
-  public var leader: ReplicaID?
+  package var leader: ReplicaID?
   /// The voters and learners in force at this member.
-  public var membership: Membership
+  package var membership: Membership
   /// The last entry that is known to be committed.
-  public var committed: LogIndex
+  package var committed: LogIndex
   /// The last entry that the state machine has applied.
-  public var applied: LogIndex
+  package var applied: LogIndex
   /// The last entry of the log, committed or not.
-  public var last: LogIndex
+  package var last: LogIndex
   /// The last entry that the newest snapshot includes.
-  public var snapshot: LogIndex
+  package var snapshot: LogIndex
   /// True from the request for a snapshot until `snapshotEnded`.
-  public var isWritingSnapshot: Bool
+  package var isWritingSnapshot: Bool
   /// The encoded size of the commands that were applied after the newest snapshot.
-  public var sizeSinceSnapshot: ByteCount
+  package var sizeSinceSnapshot: ByteCount
   /// The number of syncs of new log batches since the opening: usually one batch each, above 16 MiB
   /// several.
-  public var syncedBatches: Int
+  package var syncedBatches: Int
   /// The number of entries in these batches.
-  public var syncedEntries: Int
+  package var syncedEntries: Int
   /// The number of refused envelopes: of other clusters, and of directories that are not a
   /// member's.
-  public var refusedEnvelopes: Int
+  package var refusedEnvelopes: Int
   /// Whether all founders know this member. Before that, it neither votes nor acknowledges.
-  public var isIntroduced: Bool
+  package var isIntroduced: Bool
   /// The data that the member has lost; nil unless it is recovering. Until it has recovered it has
   /// no vote, and a majority of the other members is needed to repair it.
-  public var recovery: GroupRecord.Recovery?
+  package var recovery: GroupRecord.Recovery?
   /// Whether the disk was full at the last log batch.
-  public var isDiskFull: Bool
+  package var isDiskFull: Bool
   /// Why the last log batch could not be written, if the reason is temporary. The next batch tries
   /// again.
-  public var shortage: LogFault?
+  package var shortage: LogFault?
   /// Why the member has stopped writing; nil while it writes.
-  public var fault: NodeFault?
+  package var fault: NodeFault?
 }
 
 extension Node {
   /// The current state of this member. After a fault it is a follower without a leader, because its
   /// core gets no more messages.
-  public var status: NodeStatus {
+  package var status: NodeStatus {
     NodeStatus(
       term: raft.term, role: fault == nil ? raft.roleName : .follower,
       leader: fault == nil ? raft.leader : nil, membership: raft.membership,

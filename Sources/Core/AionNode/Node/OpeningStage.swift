@@ -13,7 +13,7 @@ public enum OpeningStage: Hashable, Sendable {
 /// so it must return quickly.
 ///
 /// - Returns: Whether to continue. If not, the opening ends with `NodeFault.cancelled`.
-public typealias OpeningObserver = @Sendable (OpeningStage) -> Bool
+package typealias OpeningObserver = @Sendable (OpeningStage) -> Bool
 
 extension LogFault {
   /// The caller has cancelled the opening (`ECANCELED`).

@@ -1,14 +1,14 @@
-public import AionModel
+package import AionModel
 import AionRaft
 
 /// The name and the address of a member, for callers that are redirected to it.
-public struct PeerName: Hashable, Sendable {
+package struct PeerName: Hashable, Sendable {
   /// The member's own name, not that of a node of the database.
-  public var node: NodeID
+  package var node: NodeID
   /// Nil if it is not known.
-  public var address: String?
+  package var address: String?
 
-  public init(node: NodeID, address: String? = nil) {
+  package init(node: NodeID, address: String? = nil) {
     self.node = node
     self.address = address
   }
@@ -59,7 +59,7 @@ extension Node {
   /// election timeout has passed. `Effects.leadership` says when it leads.
   ///
   /// - Throws: `notLeader`; `membershipRefused`; `busy` if a transfer is under way.
-  public mutating func transferLeadership(
+  package mutating func transferLeadership(
     to replica: ReplicaID, effects: inout Effects<Machine>
   ) throws(ClusterError) {
     if let fault { throw .storageFailed(path: path, reason: "\(fault)") }

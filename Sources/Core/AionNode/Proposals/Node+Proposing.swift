@@ -1,5 +1,5 @@
 import AionCatalog
-public import AionModel
+package import AionModel
 import AionRaft
 
 extension Node {
@@ -15,7 +15,7 @@ extension Node {
   ///   - first: The ID of the first submission. The others have the IDs that follow.
   ///   - now: The proposer's wall clock. The entries store it for people.
   @_specialize(kind:partial,where Machine == ClusterState)
-  public mutating func propose(
+  package mutating func propose(
     _ submissions: [Submission<Machine.Command>], from first: SubmissionID, at now: WallTime,
     effects: inout Effects<Machine>
   ) {

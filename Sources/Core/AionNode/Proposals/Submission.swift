@@ -1,5 +1,5 @@
 public import AionCatalog
-public import AionModel
+package import AionModel
 
 /// A command of the state machine, with its encoded form.
 public struct Submission<Command: Sendable>: Sendable {
@@ -26,23 +26,23 @@ extension Submission<CommandBatch> {
 /// It is a number and not the waiting caller itself. So the member does not depend on its callers,
 /// and its code is the same in a service and in a simulation.
 @frozen
-public struct SubmissionID: Identity {
+package struct SubmissionID: Identity {
   /// Submissions that are proposed together have consecutive numbers.
-  public var rawValue: UInt64
+  package var rawValue: UInt64
 
   @inlinable
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
 /// The reply to a submission.
-public struct Reply<Outcome: Sendable>: Sendable {
+package struct Reply<Outcome: Sendable>: Sendable {
   /// The submission that this answers.
-  public var id: SubmissionID
+  package var id: SubmissionID
   /// The result of applying the command, or the reason why there is none.
-  public var outcome: Result<Outcome, ClusterError>
+  package var outcome: Result<Outcome, ClusterError>
 
   /// The reply to the submission `id`.
-  public init(id: SubmissionID, outcome: Result<Outcome, ClusterError>) {
+  package init(id: SubmissionID, outcome: Result<Outcome, ClusterError>) {
     self.id = id
     self.outcome = outcome
   }

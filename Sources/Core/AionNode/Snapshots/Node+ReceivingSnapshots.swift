@@ -86,7 +86,7 @@ extension Node {
 
   /// The job that reads a complete snapshot file. Run it on another thread, so that this one can
   /// handle heartbeats, and pass its result to `snapshotRead`.
-  public mutating func nextSnapshotReading() -> SnapshotReading<Directory, Machine>? {
+  package mutating func nextSnapshotReading() -> SnapshotReading<Directory, Machine>? {
     guard fault == nil, let current = received, case .due = current.reading else { return nil }
     received?.reading = .underWay
     return SnapshotReading(
@@ -95,7 +95,7 @@ extension Node {
 
   /// Takes the state that was read from a snapshot. If the file cannot be read although every chunk
   /// had the right checksum, the leader's file is damaged.
-  public mutating func snapshotRead(
+  package mutating func snapshotRead(
     _ read: SnapshotRead<Machine>, effects: inout Effects<Machine>
   ) {
     guard fault == nil, let current = received, current.offer.file == read.file,

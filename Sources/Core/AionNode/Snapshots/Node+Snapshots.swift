@@ -1,13 +1,13 @@
-public import AionLog
+package import AionLog
 import AionModel
-public import AionRaft
+package import AionRaft
 
 extension Node {
   /// Requests a snapshot of the applied state, unless one is being written.
   ///
   /// - Returns: Whether it was requested. It is not if nothing was applied since the newest one.
   @discardableResult
-  public mutating func requestSnapshot(effects: inout Effects<Machine>) -> Bool {
+  package mutating func requestSnapshot(effects: inout Effects<Machine>) -> Bool {
     applied > snapshotIndex && startSnapshot(effects: &effects)
   }
 
@@ -67,7 +67,7 @@ extension Node {
   /// The newest `keptEntries` before it stay in memory, up to `keptSize`. On disk, only entries
   /// that the *previous* snapshot covers are deleted: if the newest one turns out to be damaged,
   /// the previous one and the log still give the state.
-  public mutating func snapshotEnded(
+  package mutating func snapshotEnded(
     _ outcome: Result<SnapshotMetadata, LogFault>, effects: inout Effects<Machine>
   ) {
     isWritingSnapshot = false

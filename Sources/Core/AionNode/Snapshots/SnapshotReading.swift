@@ -1,15 +1,15 @@
-public import AionLog
+package import AionLog
 import AionRaft
 
 /// The job that reads a received snapshot. Another thread may run it while the member continues.
-public struct SnapshotReading<Directory: LogDirectory, Machine: StateMachine>: Sendable {
+package struct SnapshotReading<Directory: LogDirectory, Machine: StateMachine>: Sendable {
   let contents: ReceivedContents<Directory>
   let metadata: SnapshotMetadata
   /// Not its view: the member may let go of its old state before this job has ended.
   let machine: SharedMachine<Machine>
 
   /// Reads and verifies the complete file, and builds the state.
-  public func run() -> SnapshotRead<Machine> {
+  package func run() -> SnapshotRead<Machine> {
     SnapshotRead(file: contents.id, metadata: metadata, outcome: outcome())
   }
 
@@ -27,9 +27,9 @@ public struct SnapshotReading<Directory: LogDirectory, Machine: StateMachine>: S
 }
 
 /// The result of reading a snapshot, for `Node.snapshotRead`.
-public struct SnapshotRead<Machine: StateMachine>: Sendable {
+package struct SnapshotRead<Machine: StateMachine>: Sendable {
   /// The snapshot file that was read.
-  public let file: SnapshotFileID
+  package let file: SnapshotFileID
   /// The metadata of the leader's offer.
   let metadata: SnapshotMetadata
   let outcome: Result<Machine.View, NodeFault>

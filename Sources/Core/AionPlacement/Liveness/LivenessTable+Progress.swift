@@ -1,5 +1,5 @@
 import AionCatalog
-public import AionModel
+package import AionModel
 
 extension LivenessTable {
   /// The learners that are caught up. A learner is caught up if it has reached the position in the
@@ -11,7 +11,7 @@ extension LivenessTable {
   /// report of the leader is enough. Otherwise a learner that follows closely, but reports shortly
   /// before its leader, would always be behind. If `heard` is given the catalog, only a report that
   /// arrived after the learner's placement counts.
-  public func caughtUpLearners(among shards: [ShardDescriptor]) -> Set<ReplicaCatchupKey> {
+  package func caughtUpLearners(among shards: [ShardDescriptor]) -> Set<ReplicaCatchupKey> {
     var keys: Set<ReplicaCatchupKey> = []
     for shard in shards {
       for learner in shard.placements where learner.role == .learner && isCaughtUp(learner, shard) {
@@ -22,7 +22,7 @@ extension LivenessTable {
   }
 
   /// The last position that a node reported for the log that all its shards share.
-  public func applied(of node: NodeID) -> ApplyPosition? {
+  package func applied(of node: NodeID) -> ApplyPosition? {
     currentReports(of: node)?.newest?.progress.applied
   }
 

@@ -1,5 +1,5 @@
-public import AionCatalog
-public import AionModel
+package import AionCatalog
+package import AionModel
 
 /// The last contact with each node that has an agent, and its progress, as the leader of a control
 /// plane knows them (Docs/Internals/Decisions.md, 20).
@@ -7,10 +7,9 @@ public import AionModel
 /// A new leader begins with an empty table. The table is not replicated, reads no clock, and its
 /// decisions take effect through the log. When it first sees a node in the catalog, the node's time
 /// to live begins anew, so a change of leaders shortens the time of no node.
-@_documentation(visibility: internal)
-public struct LivenessTable: Sendable {
+package struct LivenessTable: Sendable {
   /// A time by the monotonic clock, which goes on while the machine sleeps.
-  public typealias Instant = ContinuousClock.Instant
+  package typealias Instant = ContinuousClock.Instant
 
   struct Entry: Sendable {
     var registration: NodeRegistration
@@ -32,26 +31,26 @@ public struct LivenessTable: Sendable {
   ///   - start: When the leadership began, or later.
   ///   - longestLook: The longest normal time between two calls of `look`. If more time passes, the
   ///     leader was paused, and the surplus is added to the deadline of every node.
-  public init(from start: Instant, longestLook: Duration) {
+  package init(from start: Instant, longestLook: Duration) {
     lastLook = start
     self.longestLook = longestLook
   }
 
   /// The nodes that are watched and not expiring.
-  public var count: Int { entries.values.count { !$0.isExpiring } }
+  package var count: Int { entries.values.count { !$0.isExpiring } }
 
   /// The watched nodes, by ascending id.
-  public var nodes: [NodeID] { entries.keys.sorted() }
+  package var nodes: [NodeID] { entries.keys.sorted() }
 
   /// The time until a node is marked down; zero for one that is expiring, nil when it is not
   /// watched.
-  public func timeLeft(of node: NodeID, at now: Instant) -> Duration? {
+  package func timeLeft(of node: NodeID, at now: Instant) -> Duration? {
     guard let entry = entries[node] else { return nil }
     return entry.isExpiring ? .zero : max(.zero, entry.deadline - now)
   }
 
   /// The time since the last contact with a node; nil when it is not watched.
-  public func silence(of node: NodeID, at now: Instant) -> Duration? {
+  package func silence(of node: NodeID, at now: Instant) -> Duration? {
     entries[node].map { max(.zero, now - $0.lastContact) }
   }
 
@@ -69,7 +68,7 @@ extension LivenessTable {
   ///
   /// - Parameter nodes: The nodes of a state that includes every registration that was passed to
   ///   `heard`.
-  public mutating func look(at nodes: [NodeDescriptor], now: Instant) {
+  package mutating func look(at nodes: [NodeDescriptor], now: Instant) {
     let missed = now - lastLook - longestLook
     if missed > .zero {
       for node in Array(entries.keys) { entries[node]?.postpone(by: missed, now: now) }
@@ -91,7 +90,7 @@ extension LivenessTable {
   /// The nodes that were silent for longer than their time to live, by ascending id. They are
   /// expiring from now on: none of them is answered that it is live until `settle` is called or it
   /// registers again.
-  public mutating func takeSilent(at now: Instant) -> [SilentNode] {
+  package mutating func takeSilent(at now: Instant) -> [SilentNode] {
     let silent = entries.filter { !$0.value.isExpiring && $0.value.deadline <= now }
       .map { SilentNode(node: $0.key, registration: $0.value.registration.epoch) }
       .sorted { $0.node < $1.node }
@@ -101,20 +100,19 @@ extension LivenessTable {
 
   /// Reports that a silent node was not marked down after all, and cannot be by that decision any
   /// more. The node is no longer expiring.
-  public mutating func settle(_ silent: SilentNode) {
+  package mutating func settle(_ silent: SilentNode) {
     guard entries[silent.node]?.registration.epoch == silent.registration else { return }
     entries[silent.node]?.isExpiring = false
   }
 }
 
 /// A node to mark down, unless it has registered again.
-@_documentation(visibility: internal)
-public struct SilentNode: Hashable, Sendable {
-  public var node: NodeID
+package struct SilentNode: Hashable, Sendable {
+  package var node: NodeID
   /// The registration that has expired. A newer one keeps the node live.
-  public var registration: PlacementEpoch
+  package var registration: PlacementEpoch
 
-  public init(node: NodeID, registration: PlacementEpoch) {
+  package init(node: NodeID, registration: PlacementEpoch) {
     self.node = node
     self.registration = registration
   }
@@ -127,7 +125,7 @@ extension LivenessTable {
   ///
   /// - Parameter node: The node in the catalog, by a linearizable read after the heartbeat arrived.
   ///   Then no other leader can have begun to watch the node before.
-  public func step(for heartbeat: Heartbeat, of node: NodeDescriptor?) -> HeartbeatStep {
+  package func step(for heartbeat: Heartbeat, of node: NodeDescriptor?) -> HeartbeatStep {
     guard let node else {
       if heartbeat.isGoodbye { return .tell(.departed) }
       return heartbeat.registration == nil ? .register(renewing: nil) : .tell(.removed)
@@ -166,7 +164,7 @@ extension LivenessTable {
   ///     placed later, and a node that has fallen back is suspect until it is as far as before.
   /// - Returns: Whether the node's time to live begins anew at that time; false if the node is
   ///   expiring.
-  public mutating func heard(
+  package mutating func heard(
     _ heartbeat: Heartbeat, as registration: NodeRegistration, received: Instant,
     in state: ClusterSnapshot? = nil
   ) -> Bool {
@@ -192,8 +190,7 @@ extension LivenessTable {
 }
 
 /// The response to a heartbeat.
-@_documentation(visibility: internal)
-public enum HeartbeatStep: Hashable, Sendable {
+package enum HeartbeatStep: Hashable, Sendable {
   /// The node is live and keeps its registration.
   case extend(NodeRegistration)
   /// The node registers, for the first time or again (`Command.registerNode`).

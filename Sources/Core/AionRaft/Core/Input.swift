@@ -1,8 +1,8 @@
-public import AionModel
+package import AionModel
 
 /// An event that the member reacts to. The completion of its own output is reported separately, by
 /// `persisted(through:)` and `applied(through:)`.
-public enum Input: Hashable, Sendable {
+package enum Input: Hashable, Sendable {
   /// One tick of the clock has passed.
   case tick
   case message(Message)
@@ -26,25 +26,25 @@ public enum Input: Hashable, Sendable {
 
 /// The payload of a future log entry, with the time of its proposal.
 @frozen
-public struct Proposal: Hashable, Sendable {
-  public var payload: Entry.Payload
+package struct Proposal: Hashable, Sendable {
+  package var payload: Entry.Payload
   /// The time of the proposal by the proposer's clock. It is for people, and decides nothing.
-  public var proposedAt: WallTime
+  package var proposedAt: WallTime
 
   @inlinable
-  public init(_ payload: Entry.Payload, proposedAt: WallTime = .epoch) {
+  package init(_ payload: Entry.Payload, proposedAt: WallTime = .epoch) {
     self.payload = payload
     self.proposedAt = proposedAt
   }
 
   /// Bytes for the state machine.
-  public static func command(_ bytes: [UInt8], proposedAt: WallTime = .epoch) -> Proposal {
+  package static func command(_ bytes: [UInt8], proposedAt: WallTime = .epoch) -> Proposal {
     Proposal(.command(bytes), proposedAt: proposedAt)
   }
 }
 
 /// The result of a proposal that was not refused.
-public enum Acceptance: Hashable, Sendable {
+package enum Acceptance: Hashable, Sendable {
   /// The entries are in this leader's log, and not yet committed. Once an entry with the same index
   /// is applied, compare its term: with the same term it is this entry; with another term this
   /// entry was replaced and will never be applied.
@@ -54,7 +54,7 @@ public enum Acceptance: Hashable, Sendable {
 }
 
 /// Why an empty entry took the place of a membership change.
-public enum ConfigurationRefusal: Hashable, Sendable {
+package enum ConfigurationRefusal: Hashable, Sendable {
   /// An earlier change, at or before this index, may not be applied yet.
   case unapplied(LogIndex)
   case mustLeaveJointFirst
@@ -66,9 +66,9 @@ public enum ConfigurationRefusal: Hashable, Sendable {
 
 /// Identifies a read. The caller chooses it, and uses a new one for a retry.
 @frozen
-public struct ReadID: Identity {
-  public var rawValue: UInt64
+package struct ReadID: Identity {
+  package var rawValue: UInt64
 
   @inlinable
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 }

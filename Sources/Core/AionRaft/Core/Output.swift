@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 
 /// The work that the caller must do now, in the order of the properties.
 ///
@@ -10,69 +10,69 @@ public import AionModel
 ///
 /// A crash between any two of these steps is safe. Complete outputs in the order in which they were
 /// taken.
-public struct Output: Hashable, Sendable {
+package struct Output: Hashable, Sendable {
   /// Identifies this output in `persisted(through:)`.
-  public let receipt: Receipt
+  package let receipt: Receipt
   /// The current leader and this member's role, if either has changed.
-  public var leadership: Leadership?
+  package var leadership: Leadership?
   /// The term, vote and commit index to save, if any of them has changed.
-  public var hardState: HardState?
+  package var hardState: HardState?
   /// Whether the term, the vote or entries must be durable before `persisted(through:)`. A new
   /// commit index alone needs no sync. A snapshot must always be installed durably.
-  public var requiresSync = false
+  package var requiresSync = false
   /// The leader's snapshot, which replaces the state machine and the complete log.
-  public var snapshot: SnapshotMetadata?
+  package var snapshot: SnapshotMetadata?
   /// The entries to append to the log.
-  public var entries: [Entry] = []
+  package var entries: [Entry] = []
   /// The messages that may be sent before the sync.
-  public var messages: [Message] = []
+  package var messages: [Message] = []
   /// Votes and acknowledgements, which must wait for the sync.
-  public var messagesAfterSync: [Message] = []
+  package var messagesAfterSync: [Message] = []
   /// The entries to apply, in order.
-  public var committed: [Entry] = []
+  package var committed: [Entry] = []
   /// The reads that are confirmed.
-  public var reads: [SafeRead] = []
+  package var reads: [SafeRead] = []
   /// A follower needs a snapshot, and the newest one does not exist or does not include the
   /// follower as a member. Take a snapshot and call `snapshotTaken(_:)`.
-  public var wantsSnapshot = false
+  package var wantsSnapshot = false
 
   /// Identifies an output until it is persisted.
-  public struct Receipt: Hashable, Comparable, Sendable {
+  package struct Receipt: Hashable, Comparable, Sendable {
     let number: UInt64
 
-    public static func < (left: Receipt, right: Receipt) -> Bool { left.number < right.number }
+    package static func < (left: Receipt, right: Receipt) -> Bool { left.number < right.number }
   }
 
   /// The leader that this member knows of, and this member's own role.
-  public struct Leadership: Hashable, Sendable {
+  package struct Leadership: Hashable, Sendable {
     /// Nil while this member knows no leader.
-    public var leader: ReplicaID?
+    package var leader: ReplicaID?
     /// The role of this member.
-    public var role: RoleName
+    package var role: RoleName
 
     /// The leadership as one member knows it.
-    public init(leader: ReplicaID?, role: RoleName) {
+    package init(leader: ReplicaID?, role: RoleName) {
       self.leader = leader
       self.role = role
     }
   }
 
   /// A read that is linearizable once the state machine has applied `index`.
-  public struct SafeRead: Hashable, Sendable {
+  package struct SafeRead: Hashable, Sendable {
     /// The ID that the caller gave the read.
-    public var read: ReadID
+    package var read: ReadID
     /// The entry that must be applied before the answer.
-    public var index: LogIndex
+    package var index: LogIndex
 
     /// The confirmation of one read.
-    public init(read: ReadID, index: LogIndex) {
+    package init(read: ReadID, index: LogIndex) {
       self.read = read
       self.index = index
     }
   }
 
   /// Whether there is nothing to do.
-  public var isEmpty: Bool {
+  package var isEmpty: Bool {
     leadership == nil && hardState == nil && snapshot == nil && entries.isEmpty && messages.isEmpty
       && messagesAfterSync.isEmpty && committed.isEmpty && reads.isEmpty && !wantsSnapshot
   }

@@ -35,12 +35,12 @@ extension RaftCore {
 
   /// Piggybacks new commit indexes on the next append instead of sending them alone, until
   /// `sendDeferredCommit()`. Heartbeats carry the commit index in any case.
-  public mutating func deferCommitAnnouncements() {
+  package mutating func deferCommitAnnouncements() {
     if isLeader, commitAnnouncement == .immediate { commitAnnouncement = .deferred }
   }
 
   /// Sends the deferred commit index to the followers that have received no append since.
-  public mutating func sendDeferredCommit() {
+  package mutating func sendDeferredCommit() {
     defer { commitAnnouncement = .immediate }
     guard commitAnnouncement == .pending, isLeader else { return }
     for follower in followers

@@ -3,7 +3,7 @@ import AionModel
 extension RaftCore {
   /// Stops the process if an invariant is broken, with both values in the message. No input can
   /// cause this; it is a bug in this module.
-  public func checkInvariants() {
+  package func checkInvariants() {
     let last = log.last.index
     precondition(log.applied <= log.applying, "applied \(log.applied) passed \(log.applying)")
     precondition(

@@ -5,7 +5,7 @@ import AionModel
 
 extension RaftCore {
   /// Whether this member is a leader that has applied every earlier membership change.
-  public var isReadyForConfigurationChange: Bool {
+  package var isReadyForConfigurationChange: Bool {
     guard case .leader(let leader) = role else { return false }
     return leader.pendingConfiguration <= log.applied && !membership.isJoint
   }

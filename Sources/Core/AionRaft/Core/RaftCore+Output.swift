@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 
 /// An acknowledgement that a member gives itself once its own output is durable. A candidate's own
 /// vote and a leader's own entries count from then on, and not earlier (Raft §5.2, §5.3).
@@ -23,10 +23,10 @@ struct HandedOut: Hashable, Sendable {
 
 extension RaftCore {
   /// The current term, vote and commit index, saved or not.
-  public var hardState: HardState { HardState(term: term, vote: vote, commit: log.committed) }
+  package var hardState: HardState { HardState(term: term, vote: vote, commit: log.committed) }
 
   /// Whether `takeOutput()` would return any work.
-  public var hasOutput: Bool {
+  package var hasOutput: Bool {
     !messages.isEmpty || !messagesAfterSync.isEmpty || !ownAcknowledgements.isEmpty
       || !reads.isEmpty || wantsSnapshot || !log.unwritten.isEmpty || log.hasIncomingToHandOut
       || log.hasUnapplied
@@ -34,14 +34,14 @@ extension RaftCore {
   }
 
   /// The first entry that no output has contained yet.
-  public var firstUnwritten: LogIndex { log.unwritten.lowerBound }
+  package var firstUnwritten: LogIndex { log.unwritten.lowerBound }
 
   private var leadership: Output.Leadership {
     Output.Leadership(leader: leader, role: role.name)
   }
 
   /// Returns the work that the caller must do now. Each piece of work is returned once.
-  public mutating func takeOutput() -> Output {
+  package mutating func takeOutput() -> Output {
     let number = (outstanding.last?.number ?? 0) + 1
     let (entries, committed) = (log.takeUnwritten(), log.takeUnapplied())
     let snapshot = log.takeIncoming()
@@ -67,7 +67,7 @@ extension RaftCore {
   ///
   /// A member that is alone may report entries during their sync, if it reveals nothing before the
   /// sync has ended, and does not go on with this core after a failed one.
-  public mutating func persisted(through receipt: Output.Receipt) {
+  package mutating func persisted(through receipt: Output.Receipt) {
     while let done = outstanding.first, done.number <= receipt.number {
       outstanding.removeFirst()
       for acknowledgement in done.acknowledgements { count(acknowledgement) }
@@ -88,7 +88,7 @@ extension RaftCore {
   }
 
   /// Reports that the state machine has applied every entry up to an index.
-  public mutating func applied(through index: LogIndex) {
+  package mutating func applied(through index: LogIndex) {
     let target = min(index, log.applying)
     guard target > log.applied else { return }
     for position in log.applied.next..<target.next {

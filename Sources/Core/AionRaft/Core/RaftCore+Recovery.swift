@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 
 // A member whose disk has lost its term, its vote or entries
 // (Docs/Internals/Decisions.md, 11). It accepts entries and snapshots like any follower,
@@ -11,14 +11,14 @@ extension RaftCore {
   /// The caller has applied the entry that records the loss. That entry was committed without this
   /// member's help, so its log now contains every entry that it may have helped to commit. A
   /// candidate that it may have voted for before the loss can no longer win.
-  public mutating func readmit() {
+  package mutating func readmit() {
     isRecovering = false
     agreed = .zero
   }
 
   /// Resets the leader's progress of a member that has lost its log. Its earlier acknowledgements
   /// no longer count, and probing starts at the end of the log.
-  public mutating func forgetProgress(of member: ReplicaID) {
+  package mutating func forgetProgress(of member: ReplicaID) {
     guard member != id, progress(of: member) != nil else { return }
     let next = max(log.last.index, LogIndex(1))
     updateLeader { leader in
@@ -32,7 +32,7 @@ extension RaftCore {
 
   /// Adopts the later term of another member, because that member ignores leaders of earlier
   /// terms.
-  public mutating func observe(_ other: Term) {
+  package mutating func observe(_ other: Term) {
     if other > term { becomeFollower(in: other, of: nil) }
   }
 }

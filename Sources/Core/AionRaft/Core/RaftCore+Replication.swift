@@ -8,7 +8,7 @@ extension RaftCore {
   ///
   /// All of the proposals are accepted or none. See `Acceptance` for when they are committed.
   @discardableResult
-  public mutating func propose(_ proposals: [Proposal]) throws(RaftRefusal) -> Acceptance {
+  package mutating func propose(_ proposals: [Proposal]) throws(RaftRefusal) -> Acceptance {
     try propose(proposals, for: id)
   }
 

@@ -1,10 +1,10 @@
-public import AionModel
+package import AionModel
 
 // Raft §7.
 
 extension RaftCore {
   /// Reports that a snapshot of the state machine is durable and may be sent to followers.
-  public mutating func snapshotTaken(_ metadata: SnapshotMetadata) {
+  package mutating func snapshotTaken(_ metadata: SnapshotMetadata) {
     guard metadata.position.index > snapshot.position.index,
       metadata.position.index <= log.applied
     else { return }
@@ -17,7 +17,7 @@ extension RaftCore {
   ///
   /// A slow follower can catch up from entries that are still in memory. Keep those after
   /// `oldestSnapshotOnItsWay`: the follower continues from them, and needs no second snapshot.
-  public mutating func compact(through index: LogIndex) {
+  package mutating func compact(through index: LogIndex) {
     log.compact(through: min(index, snapshot.position.index, log.applied))
   }
 
@@ -47,7 +47,7 @@ extension RaftCore {
 
   /// On a leader, the oldest snapshot that was sent to a follower and is not yet acknowledged.
   /// Followers that have not been heard from since the last quorum check are ignored.
-  public var oldestSnapshotOnItsWay: LogIndex? {
+  package var oldestSnapshotOnItsWay: LogIndex? {
     leaderState?.progress.compactMap { progress in
       guard progress.isActive, case .installing(let index) = progress.phase else { return nil }
       return index

@@ -2,7 +2,7 @@ import AionModel
 
 extension RaftCore {
   /// Processes one input. The next output contains the resulting work.
-  public mutating func step(_ input: Input) throws(RaftRefusal) {
+  package mutating func step(_ input: Input) throws(RaftRefusal) {
     switch input {
     case .tick: tick()
     case .message(let message): try receive(message)

@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 
 /// One member of a Raft group, as a value: inputs in, outputs out.
 ///
@@ -15,19 +15,19 @@ public import AionModel
 /// Each part of the protocol has a file: election, replication (the leader's side), following (the
 /// follower's side), commit, membership, snapshots, reads, transfer, recovery, restart, stretch,
 /// invariants.
-public struct RaftCore: Hashable, Sendable {
+package struct RaftCore: Hashable, Sendable {
   /// The ID of this member; above 0.
-  public let id: ReplicaID
+  package let id: ReplicaID
   /// The options that the core was started with.
-  public let options: RaftOptions
+  package let options: RaftOptions
 
   // Persistent state
-  public internal(set) var term: Term
-  public internal(set) var vote: ReplicaID?
+  package internal(set) var term: Term
+  package internal(set) var vote: ReplicaID?
   var log: RaftLog
 
   /// The membership in force. A membership change takes effect when it is applied.
-  public internal(set) var membership: Membership
+  package internal(set) var membership: Membership
   var role = Role.follower(leader: nil)
 
   // Time
@@ -39,7 +39,7 @@ public struct RaftCore: Hashable, Sendable {
   var generator: SplitMix64
 
   /// The newest snapshot that may be sent to a follower that needs one.
-  public internal(set) var snapshot: SnapshotMetadata
+  package internal(set) var snapshot: SnapshotMetadata
   /// The position that this member was started at, or of `forget(through:)`, while it is later
   /// than the newest snapshot. Entries up to it are applied and not in memory.
   var origin: SnapshotMetadata?
@@ -62,7 +62,7 @@ public struct RaftCore: Hashable, Sendable {
 
   /// Whether this member's disk has lost its term, its vote or entries. Until it is readmitted, it
   /// accepts entries and neither votes nor campaigns.
-  public internal(set) var isRecovering: Bool
+  package internal(set) var isRecovering: Bool
   /// While recovering: the index up to which the leader of this term has verified this log.
   var agreed = LogIndex.zero
 
@@ -79,7 +79,7 @@ public struct RaftCore: Hashable, Sendable {
   ///   - origin: The last entry that the state machine has already applied, and the members there,
   ///     if it is later than `snapshot`. `entries` then follow `origin`.
   ///   - isRecovering: Whether the disk has lost the term, the vote or entries. See `readmit()`.
-  public init(
+  package init(
     id: ReplicaID, options: RaftOptions = RaftOptions(), seed: UInt64,
     snapshot: SnapshotMetadata, origin: SnapshotMetadata? = nil,
     hardState: HardState = HardState(), entries: [Entry] = [], isRecovering: Bool = false
@@ -131,7 +131,7 @@ public struct RaftCore: Hashable, Sendable {
 
 extension RaftCore {
   /// The leader of the current term; `nil` while this member knows none.
-  public var leader: ReplicaID? {
+  package var leader: ReplicaID? {
     switch role {
     case .follower(let leader): leader
     case .leader: id
@@ -140,21 +140,21 @@ extension RaftCore {
   }
 
   /// This member's role in the current term.
-  public var roleName: RoleName { role.name }
+  package var roleName: RoleName { role.name }
   /// The commit index, as far as this member knows it.
-  public var committed: LogIndex { log.committed }
+  package var committed: LogIndex { log.committed }
   /// The last entry that the state machine has applied, or that its snapshot includes.
-  public var applied: LogIndex { log.applied }
+  package var applied: LogIndex { log.applied }
   /// The position of the newest entry, written or not.
-  public var lastPosition: LogPosition { log.last }
+  package var lastPosition: LogPosition { log.last }
   /// The oldest entry in memory.
-  public var firstIndex: LogIndex { log.first }
+  package var firstIndex: LogIndex { log.first }
 
   /// The position and members to start a member from: the newest snapshot, or `origin` if later.
-  public var start: SnapshotMetadata { origin ?? snapshot }
+  package var start: SnapshotMetadata { origin ?? snapshot }
 
   /// The entries of a range that are still in memory.
-  public func entries(_ range: Range<LogIndex>) -> [Entry] {
+  package func entries(_ range: Range<LogIndex>) -> [Entry] {
     let lower = max(range.lowerBound, log.first)
     let upper = min(range.upperBound, log.last.index.next)
     return lower < upper ? log.entries.entries(lower..<upper) : []
@@ -163,7 +163,7 @@ extension RaftCore {
   /// Finds how many entries before `end` fit into a size.
   ///
   /// - Returns: The index before the oldest entry that fits, and at least `limit`.
-  public func newestEntries(
+  package func newestEntries(
     through end: LogIndex, after limit: LogIndex, within size: ByteCount
   ) -> LogIndex {
     var index = min(end, log.last.index)
@@ -177,7 +177,7 @@ extension RaftCore {
   }
 
   /// The term of an entry, or of the newest compacted one; `nil` if unknown.
-  public func term(at index: LogIndex) -> Term? { log.entries.term(at: index) }
+  package func term(at index: LogIndex) -> Term? { log.entries.term(at: index) }
 
   /// Whether this member may campaign: it is a voter, has no snapshot to install and is not
   /// recovering.

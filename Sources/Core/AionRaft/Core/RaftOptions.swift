@@ -1,50 +1,50 @@
-public import AionModel
+package import AionModel
 
 /// Options of a member. Times are in ticks; the caller decides how long a tick is.
-public struct RaftOptions: Hashable, Sendable {
+package struct RaftOptions: Hashable, Sendable {
   /// The shortest election timeout: a follower that hears from no leader for this time, plus up to
   /// `electionJitterTicks`, campaigns.
-  public var electionTicks = 10
+  package var electionTicks = 10
   /// The number of different election timeouts, from `electionTicks` up. With 1, all are equal.
-  public var electionJitterTicks = 10
+  package var electionJitterTicks = 10
   /// The number of ticks between two heartbeats of a leader.
-  public var heartbeatTicks = 1
+  package var heartbeatTicks = 1
   /// Asks the voters before it campaigns, so that a member that was cut off does not disrupt the
   /// group (thesis §9.6).
-  public var preVote = true
+  package var preVote = true
   /// A leader that hears from no quorum for an election timeout steps down. Followers grant no vote
   /// while they hear from a leader (thesis §6.2, §4.2.3).
-  public var checkQuorum = true
-  public var readMode = ReadMode.safe
-  public var removedLeader = RemovedLeader.handsOver
+  package var checkQuorum = true
+  package var readMode = ReadMode.safe
+  package var removedLeader = RemovedLeader.handsOver
   /// Whether a follower forwards proposals to the leader. If not, it refuses them with the leader's
   /// ID.
-  public var forwardsProposals = true
+  package var forwardsProposals = true
   /// Whether a membership change is checked against the current membership when it is proposed.
-  public var checksConfigurationChanges = true
+  package var checksConfigurationChanges = true
 
   /// The size of the entries in one message. A single larger entry is still sent.
-  public var maximumMessageSize = ByteCount.mebibytes(1)
+  package var maximumMessageSize = ByteCount.mebibytes(1)
   /// The size of the entries that are handed out and not yet applied. A single larger entry is
   /// still handed out.
-  public var maximumApplyingSize = ByteCount.mebibytes(64)
+  package var maximumApplyingSize = ByteCount.mebibytes(64)
   /// The size of the payloads that a leader holds and has not yet applied. Above it, proposals are
   /// refused.
-  public var maximumUncommittedSize = ByteCount.mebibytes(256)
+  package var maximumUncommittedSize = ByteCount.mebibytes(256)
   /// The number of reads that wait at a leader. Above it, reads are refused.
-  public var maximumWaitingReads = 65_536
+  package var maximumWaitingReads = 65_536
   /// The number of unacknowledged appends to one follower.
-  public var maximumInflightMessages = 256
+  package var maximumInflightMessages = 256
   /// The size of the unacknowledged appends to one follower.
-  public var maximumInflightSize = ByteCount.mebibytes(64)
+  package var maximumInflightSize = ByteCount.mebibytes(64)
 
   /// The factor by which the election timeout may grow on slow disks and links.
   package var longestStretch = 1
 
-  public init() {}
+  package init() {}
 
   /// How a leader makes sure, before it answers a read, that there is no other leader.
-  public enum ReadMode: Hashable, Sendable {
+  package enum ReadMode: Hashable, Sendable {
     /// A read waits until a quorum has confirmed the leader (thesis §6.4).
     case safe
     /// The leader trusts its lease. This requires `checkQuorum`, and clocks that run at nearly the
@@ -53,7 +53,7 @@ public struct RaftOptions: Hashable, Sendable {
   }
 
   /// What a leader does once it has applied a membership change that removes or demotes it.
-  public enum RemovedLeader: Hashable, Sendable {
+  package enum RemovedLeader: Hashable, Sendable {
     /// Continues to lead, without counting itself.
     case stays
     case stepsDown
@@ -62,7 +62,7 @@ public struct RaftOptions: Hashable, Sendable {
   }
 
   /// No limit.
-  public static let unlimited = ByteCount(Int.max)
+  package static let unlimited = ByteCount(Int.max)
 
   /// The first invalid option, with its limits; `nil` if all are valid.
   var complaint: String? {

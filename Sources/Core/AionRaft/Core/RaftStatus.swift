@@ -1,49 +1,49 @@
-public import AionModel
+package import AionModel
 
 /// The state of a member, for dashboards and tests.
-public struct RaftStatus: Hashable, Sendable {
-  public var id: ReplicaID
-  public var role: RoleName
-  public var term: Term
-  public var vote: ReplicaID?
-  public var leader: ReplicaID?
-  public var membership: Membership
-  public var committed: LogIndex
-  public var applied: LogIndex
+package struct RaftStatus: Hashable, Sendable {
+  package var id: ReplicaID
+  package var role: RoleName
+  package var term: Term
+  package var vote: ReplicaID?
+  package var leader: ReplicaID?
+  package var membership: Membership
+  package var committed: LogIndex
+  package var applied: LogIndex
   /// The oldest entry in memory.
-  public var first: LogIndex
+  package var first: LogIndex
   /// The newest entry, committed or not.
-  public var last: LogPosition
-  public var snapshot: SnapshotMetadata
+  package var last: LogPosition
+  package var snapshot: SnapshotMetadata
   /// The target of the current leadership transfer.
-  public var transfer: ReplicaID?
+  package var transfer: ReplicaID?
   /// The size of the payloads that this leader holds and has not yet applied.
-  public var uncommittedSize: ByteCount
+  package var uncommittedSize: ByteCount
   /// Reads that wait at this leader.
-  public var waitingReads: Int
+  package var waitingReads: Int
   /// The leader's progress of each member, by ascending ID; empty on other members.
-  public var members: [Member]
+  package var members: [Member]
 
   /// The leader's progress of one member.
-  public struct Member: Hashable, Sendable, Codable {
-    public var replica: ReplicaID
-    public var isLearner: Bool
-    public var phase: Phase
+  package struct Member: Hashable, Sendable, Codable {
+    package var replica: ReplicaID
+    package var isLearner: Bool
+    package var phase: Phase
     /// The last entry that the member has acknowledged.
-    public var match: LogIndex
+    package var match: LogIndex
     /// The next entry to send.
-    public var next: LogIndex
+    package var next: LogIndex
     /// Whether the leader sends no further appends until the member answers.
-    public var isPaused: Bool
+    package var isPaused: Bool
     /// Whether the leader has heard from the member since the last quorum check.
-    public var isActive: Bool
-    public var inflightMessages: Int
+    package var isActive: Bool
+    package var inflightMessages: Int
     /// Whether the unacknowledged appends have reached their limit.
-    public var isWindowFull: Bool
+    package var isWindowFull: Bool
   }
 
   /// How a leader sends to a member.
-  public enum Phase: Hashable, Sendable, Codable {
+  package enum Phase: Hashable, Sendable, Codable {
     case probing
     case replicating
     case installing(snapshot: LogIndex)
@@ -51,7 +51,7 @@ public struct RaftStatus: Hashable, Sendable {
 }
 
 extension RaftCore {
-  public var status: RaftStatus {
+  package var status: RaftStatus {
     let leader = leaderState
     return RaftStatus(
       id: id, role: role.name, term: term, vote: vote, leader: self.leader,

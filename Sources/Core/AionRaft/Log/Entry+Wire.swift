@@ -1,10 +1,10 @@
 // aion.v1.Entry and aion.v1.HardState (Docs/schema/aion/v1/log.proto)
 
 import AionModel
-public import AionWire
+package import AionWire
 
 extension Entry {
-  public func encode(into writer: inout WireWriter) {
+  package func encode(into writer: inout WireWriter) {
     writer.varint(1, index.rawValue)
     writer.varint(2, term.rawValue)
     writer.sint(3, proposedAt.nanosecondsSince1970)
@@ -15,7 +15,7 @@ extension Entry {
     }
   }
 
-  public init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     try self.init(from: &reader, leavingOutCommands: false)
   }
 
@@ -45,13 +45,13 @@ extension Entry {
 }
 
 extension HardState {
-  public func encode(into writer: inout WireWriter) {
+  package func encode(into writer: inout WireWriter) {
     writer.varint(1, term.rawValue)
     if let vote { writer.alwaysVarint(2, vote.rawValue) }
     writer.varint(3, commit.rawValue)
   }
 
-  public init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     self.init()
     while let field = try reader.next() {
       switch field.number {

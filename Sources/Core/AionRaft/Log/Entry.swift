@@ -1,17 +1,17 @@
-public import AionModel
+package import AionModel
 
 /// One entry of the replicated log.
 @frozen
-public struct Entry: Hashable, Sendable {
-  public var index: LogIndex
-  public var term: Term
+package struct Entry: Hashable, Sendable {
+  package var index: LogIndex
+  package var term: Term
   /// The time of the proposal by the proposer's clock. It is for people, and decides nothing.
-  public var proposedAt: WallTime
-  public var payload: Payload
+  package var proposedAt: WallTime
+  package var payload: Payload
 
   /// The content of an entry.
   @frozen
-  public enum Payload: Hashable, Sendable {
+  package enum Payload: Hashable, Sendable {
     /// The first entry of a leader's term, or the replacement of a refused membership change.
     case empty
     /// A command of the state machine. The Raft core does not decode it.
@@ -20,7 +20,7 @@ public struct Entry: Hashable, Sendable {
   }
 
   @inlinable
-  public init(
+  package init(
     index: LogIndex, term: Term, proposedAt: WallTime = .epoch, payload: Payload = .empty
   ) {
     self.index = index
@@ -30,5 +30,5 @@ public struct Entry: Hashable, Sendable {
   }
 
   @inlinable
-  public var position: LogPosition { LogPosition(term: term, index: index) }
+  package var position: LogPosition { LogPosition(term: term, index: index) }
 }

@@ -1,17 +1,17 @@
-public import AionModel
+package import AionModel
 
 /// The state that a member must not forget (Raft figure 2, "persistent state"), saved atomically.
 ///
 /// The commit index is saved with it. A crash may lose its newest value without harm.
 @frozen
-public struct HardState: Hashable, Sendable {
-  public var term: Term
+package struct HardState: Hashable, Sendable {
+  package var term: Term
   /// The candidate that this member voted for in `term`.
-  public var vote: ReplicaID?
-  public var commit: LogIndex
+  package var vote: ReplicaID?
+  package var commit: LogIndex
 
   @inlinable
-  public init(term: Term = .zero, vote: ReplicaID? = nil, commit: LogIndex = .zero) {
+  package init(term: Term = .zero, vote: ReplicaID? = nil, commit: LogIndex = .zero) {
     self.term = term
     self.vote = vote
     self.commit = commit

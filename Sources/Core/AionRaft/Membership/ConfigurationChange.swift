@@ -1,11 +1,11 @@
-public import AionModel
+package import AionModel
 
 /// A proposal to change the membership.
 @frozen
-public struct ConfigurationChange: Hashable, Sendable {
+package struct ConfigurationChange: Hashable, Sendable {
   /// The change of one member.
   @frozen
-  public enum Step: Hashable, Sendable {
+  package enum Step: Hashable, Sendable {
     case addVoter(ReplicaID)
     case addLearner(ReplicaID)
     case remove(ReplicaID)
@@ -16,7 +16,7 @@ public struct ConfigurationChange: Hashable, Sendable {
 
   /// Whether a change passes through a joint configuration, and how the group leaves it.
   @frozen
-  public enum Transition: Hashable, Sendable {
+  package enum Transition: Hashable, Sendable {
     /// A change of one member is made directly. Any other is joint, and the leader leaves the
     /// joint configuration automatically.
     case automatic
@@ -26,13 +26,13 @@ public struct ConfigurationChange: Hashable, Sendable {
     case explicit
   }
 
-  public var transition: Transition
+  package var transition: Transition
   /// Applied in order. An empty list leaves the joint configuration.
-  public var steps: [Step]
+  package var steps: [Step]
   /// Bytes of the application that are logged with the change, such as an address.
-  public var context: [UInt8]
+  package var context: [UInt8]
 
-  public init(transition: Transition = .automatic, steps: [Step], context: [UInt8] = []) {
+  package init(transition: Transition = .automatic, steps: [Step], context: [UInt8] = []) {
     self.transition = transition
     self.steps = steps
     self.context = context

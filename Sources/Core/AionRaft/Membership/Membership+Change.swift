@@ -14,7 +14,7 @@ extension Membership {
   ///
   /// The transition decides whether the change passes through a joint configuration: `automatic`
   /// does if it has more than one step.
-  public func applying(_ change: ConfigurationChange) throws(ChangeError) -> Membership {
+  package func applying(_ change: ConfigurationChange) throws(ChangeError) -> Membership {
     if change.leavesJoint { return try leavingJoint() }
     guard !isJoint else { throw .alreadyJoint }
     if change.transition == .automatic, change.steps.count == 1 {

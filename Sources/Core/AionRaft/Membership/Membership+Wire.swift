@@ -12,7 +12,7 @@ extension Membership {
     writer.bool(5, leavesAutomatically)
   }
 
-  public init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     self.init()
     while let field = try reader.next() {
       switch field.number {
@@ -28,7 +28,7 @@ extension Membership {
 }
 
 extension ConfigurationChange {
-  public func encode(into writer: inout WireWriter) {
+  package func encode(into writer: inout WireWriter) {
     writer.varint(1, transition.wireValue)
     for step in steps {
       writer.message(2) { step.encode(into: &$0) }
@@ -36,7 +36,7 @@ extension ConfigurationChange {
     writer.bytes(3, context)
   }
 
-  public init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     self.init(steps: [])
     while let field = try reader.next() {
       switch field.number {

@@ -1,10 +1,10 @@
 // aion.v1.Message (Docs/schema/aion/v1/raft.proto)
 
 import AionModel
-public import AionWire
+package import AionWire
 
 extension Message {
-  public func encode(into writer: inout WireWriter) {
+  package func encode(into writer: inout WireWriter) {
     writer.varint(1, from.rawValue)
     writer.varint(2, to.rawValue)
     if let term { writer.alwaysVarint(3, term.rawValue) }
@@ -13,7 +13,7 @@ extension Message {
 
   /// - Throws: `WireError` for bytes that are not a message, and for messages of a later version.
   ///   Only the encoding is checked here; the core checks the content.
-  public init(from reader: inout WireReader) throws(WireError) {
+  package init(from reader: inout WireReader) throws(WireError) {
     var from: ReplicaID?
     var to: ReplicaID?
     var term: Term?
@@ -37,14 +37,14 @@ extension Message {
   }
 
   /// An aion.v1.Message.
-  public func encoded() -> [UInt8] {
+  package func encoded() -> [UInt8] {
     var writer = WireWriter(reservingCapacity: 64)
     encode(into: &writer)
     return writer.take()
   }
 
   /// - Throws: `WireError` for bytes that are not a message, and for messages of a later version.
-  public init(decoding bytes: [UInt8]) throws(WireError) {
+  package init(decoding bytes: [UInt8]) throws(WireError) {
     self = try WireReader.reading(bytes) { reader throws(WireError) in
       try Message(from: &reader)
     }

@@ -1,19 +1,19 @@
-public import AionModel
+package import AionModel
 
 /// A message from one member to another.
-public struct Message: Hashable, Sendable {
-  public var from: ReplicaID
-  public var to: ReplicaID
-  public var body: Body
+package struct Message: Hashable, Sendable {
+  package var from: ReplicaID
+  package var to: ReplicaID
+  package var body: Body
 
-  public init(from: ReplicaID, to: ReplicaID, _ body: Body) {
+  package init(from: ReplicaID, to: ReplicaID, _ body: Body) {
     self.from = from
     self.to = to
     self.body = body
   }
 
   /// The content of a message, with the sender's term first if it has one.
-  public enum Body: Hashable, Sendable {
+  package enum Body: Hashable, Sendable {
     /// Raft §5.2. A vote request for a leadership transfer overrides leases. It includes the
     /// sender's commit position (Docs/Internals/Decisions.md, 8).
     case vote(Term, last: LogPosition, committed: LogPosition, isTransfer: Bool)
@@ -41,14 +41,14 @@ public struct Message: Hashable, Sendable {
   }
 
   /// A voter's answer to a vote request.
-  public enum VoteAnswer: Hashable, Sendable {
+  package enum VoteAnswer: Hashable, Sendable {
     case granted
     /// Includes the voter's commit position (Docs/Internals/Decisions.md, 8).
     case refused(committed: LogPosition)
   }
 
   /// A follower's answer to an append.
-  public enum AppendResult: Hashable, Sendable {
+  package enum AppendResult: Hashable, Sendable {
     /// The follower's log agrees with the leader's up to this index.
     case matched(LogIndex)
     /// The logs differ at `index`. They can agree at `hint` or before. The follower has an entry of
@@ -57,7 +57,7 @@ public struct Message: Hashable, Sendable {
   }
 
   /// The sender's term. Forwarded proposals and reads have none.
-  public var term: Term? {
+  package var term: Term? {
     switch body {
     case .vote(let term, _, _, _), .voteReply(let term, _), .preVote(let term, _, _),
       .preVoteReply(let term, _), .append(let term, _, _, _), .appendReply(let term, _),
@@ -80,9 +80,9 @@ public struct Message: Hashable, Sendable {
 /// Counts the rounds of heartbeats that confirm a leader, within its term. A reply confirms every
 /// read that waited when the round began.
 @frozen
-public struct ReadRound: Identity {
-  public var rawValue: UInt64
+package struct ReadRound: Identity {
+  package var rawValue: UInt64
 
   @inlinable
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 }

@@ -5,7 +5,8 @@ package import AionRPC
 import AionText
 
 /// What the console needs of the member that renders it.
-package protocol ConsoleSource: PinningService {
+package protocol ConsoleSource: Sendable {
+  var pins: PinnedStates { get }
   /// The state, and the leader's observations; on another member they are empty.
   func situation() -> (watch: ClusterWatch, state: ClusterSnapshot)
   func status() async -> ServiceStatus

@@ -4,11 +4,13 @@ package import AionModel
 package import AionRPC
 
 /// What the interface needs of its member. Requests that need the leader are passed on to it.
-package protocol APISource: FeedService, PinningService {
+package protocol APISource: Sendable {
   var cluster: ClusterID { get }
+  var pins: PinnedStates { get }
 
   func snapshot(_ freshness: Freshness) async throws(ClusterError) -> ClusterSnapshot
   func status() async -> ServiceStatus
+  func watch(_ interest: Interest, from index: LogIndex) throws(ClusterError) -> ChangeWatch
 
   /// - Parameter client: Its rights have been checked.
   func propose(

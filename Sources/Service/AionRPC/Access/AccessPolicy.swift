@@ -1,5 +1,5 @@
 package import AionCatalog
-public import AionModel
+package import AionModel
 
 /// Decides which connections are accepted, and the role of each client.
 ///
@@ -232,13 +232,13 @@ public enum ClientRole: UInt8, Hashable, Sendable, CaseIterable, Comparable {
 }
 
 /// The nodes of the database that a client may register and send heartbeats for.
-public enum NodeRight: Hashable, Sendable {
+package enum NodeRight: Hashable, Sendable {
   case every
   /// The nodes with these names.
   case only([String])
 
   /// Whether the node is one of them.
-  public func covers(_ node: NodeID) -> Bool {
+  package func covers(_ node: NodeID) -> Bool {
     switch self {
     case .every: true
     case .only(let names): names.contains(node.name)

@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 import NIOCore
 import NIOPosix
 import NIOSSL
@@ -7,9 +7,9 @@ import Synchronization
 /// A client's connection to one process, over which any number of tasks ask at a time.
 ///
 /// It does not reconnect: once it has ended, every request fails with `disconnected`.
-public final class ClientConnection: Sendable {
+package final class ClientConnection: Sendable {
   /// The server's introduction, and this client's role.
-  public let welcome: Welcome
+  package let welcome: Welcome
 
   /// The certificate with which this client has connected.
   let shown: NIOSSLCertificate?
@@ -38,7 +38,7 @@ public final class ClientConnection: Sendable {
   /// - Throws: Why there is no connection: unreachable, refused, or another protocol; `tls` when a
   ///   file cannot be used, or the server's certificate is not trusted or was revoked, or when
   ///   the token would leave this machine in clear, and `security` does not allow that.
-  public static func open(
+  package static func open(
     to address: Address, cluster: ClusterID? = nil, addressee: Addressee? = nil, as name: String,
     token: String? = nil, security: TransportSecurity = .plaintext(),
     limits: ConnectionLimits = ConnectionLimits()
@@ -107,10 +107,10 @@ public final class ClientConnection: Sendable {
   }
 
   /// Sends nothing more; requests that wait fail.
-  public func close() { outbox.close() }
+  package func close() { outbox.close() }
 
   /// Whether requests can still be sent.
-  public var isOpen: Bool { requests.isOpen }
+  package var isOpen: Bool { requests.isOpen }
 
   /// Asks the server for a sign of life. A slow server gives it at once, and a frozen one does not.
   func ping() {
@@ -131,7 +131,7 @@ extension ClientConnection {
   /// - Parameter item: Called with each item before the answer, in order; at most `Request.credit`
   ///   items are in flight at a time. Returning false ends the request with `cancelled`.
   /// - Throws: Why there is no answer. The service's own refusals are answers.
-  public func call(
+  package func call(
     _ request: Request, eachItem item: ([UInt8]) async -> Bool = { _ in true }
   ) async throws(RequestFailure) -> [UInt8] {
     try await call(request, isMovable: false, eachItem: item)

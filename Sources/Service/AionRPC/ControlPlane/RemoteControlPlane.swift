@@ -211,7 +211,7 @@ extension RemoteControlPlane {
 
   /// Answers one query. If the answer is longer than a frame, it is computed here from the complete
   /// state.
-  public func answer(to query: Query) async throws(ClusterError) -> ReadAnswer {
+  package func answer(to query: Query) async throws(ClusterError) -> ReadAnswer {
     if let transaction = enclosingTransaction { try await noteCatalog(in: transaction) }
     if hasUnsettledWrites { return try await settleAndAnswer(query) }
     guard let call = begin(query) else { return try await answer(to: query, after: nil) }
@@ -270,7 +270,7 @@ extension RemoteControlPlane {
   /// - Parameter address: The member that is to do it; nil: the leader.
   /// - Returns: The status afterwards.
   @discardableResult
-  public func manage(
+  package func manage(
     _ management: Management, at address: Address? = nil
   ) async throws(ClusterError) -> ServiceStatus {
     try await timed { () async throws(ClusterError) in

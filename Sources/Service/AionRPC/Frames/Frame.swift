@@ -1,15 +1,15 @@
 public import AionModel
 
 /// The unit of transfer on a connection: a kind, the exchange that it belongs to, and a payload.
-public struct Frame: Hashable, Sendable {
-  public var kind: FrameKind
+package struct Frame: Hashable, Sendable {
+  package var kind: FrameKind
   /// Identifies a request and all answers to it; 0 outside of requests. A client counts up from 1
   /// on each connection.
-  public var exchange: ExchangeID
+  package var exchange: ExchangeID
   /// A message of Docs/schema/aion/v1/rpc.proto.
-  public var payload: [UInt8]
+  package var payload: [UInt8]
 
-  public init(_ kind: FrameKind, exchange: ExchangeID = 0, payload: [UInt8] = []) {
+  package init(_ kind: FrameKind, exchange: ExchangeID = 0, payload: [UInt8] = []) {
     self.kind = kind
     self.exchange = exchange
     self.payload = payload

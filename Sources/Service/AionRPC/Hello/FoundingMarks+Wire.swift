@@ -3,11 +3,6 @@
 package import AionModel
 package import AionWire
 
-/// A member that tells its clients which founding of its cluster it belongs to.
-package protocol FoundedHost: Sendable {
-  var foundingMarks: FoundingMarks? { get }
-}
-
 extension FoundingMarks: WireMessage {
   package func encode(into writer: inout WireWriter) {
     for incarnation in incarnations.sorted() { writer.fixed64(1, incarnation.rawValue) }

@@ -1,26 +1,26 @@
 public import AionModel
 
 /// The caller's introduction (aion.v1.Hello).
-public struct Hello: Hashable, Sendable {
+package struct Hello: Hashable, Sendable {
   /// The protocol versions that the caller speaks.
-  public var versions: ClosedRange<ProtocolVersion>
+  package var versions: ClosedRange<ProtocolVersion>
   /// The cluster that the server must belong to; nil for a client that accepts any.
-  public var cluster: ClusterID?
+  package var cluster: ClusterID?
   /// The member or node that the server must be; nil: any member.
-  public var addressee: Addressee?
+  package var addressee: Addressee?
   /// Who the caller is: a member or a client.
-  public var caller: Caller
+  package var caller: Caller
   /// The longest frame that the caller takes.
-  public var frameLimit: ByteCount
+  package var frameLimit: ByteCount
   /// The highest feature level that the caller knows: it is sent nothing that it cannot read.
-  public var knownLevel = FeatureLevel.newest
+  package var knownLevel = FeatureLevel.newest
   /// A random number of the caller's process, which tells apart two processes that claim to be the
   /// same member; 0: not given.
   package var process: UInt64 = 0
   /// Of a member: its settings of placement.
   package var settings: SettingDigests = [:]
 
-  public init(
+  package init(
     versions: ClosedRange<ProtocolVersion> = ProtocolVersion.supported, cluster: ClusterID?,
     addressee: Addressee? = nil, caller: Caller, frameLimit: ByteCount
   ) {
@@ -43,7 +43,7 @@ public struct Hello: Hashable, Sendable {
   }
 
   /// The kind of caller.
-  public enum Caller: Hashable, Sendable {
+  package enum Caller: Hashable, Sendable {
     /// A member of the group, on one of the two connections over which it sends.
     case replica(PeerIdentity, Lane)
     case client(name: String, token: String?)
@@ -51,7 +51,7 @@ public struct Hello: Hashable, Sendable {
 
   /// The purpose of a connection between members. Each purpose has its own, so that a heartbeat
   /// never waits behind a snapshot.
-  public enum Lane: UInt8, Hashable, Sendable, CaseIterable {
+  package enum Lane: UInt8, Hashable, Sendable, CaseIterable {
     case messages = 1
     case snapshots = 2
   }
@@ -74,25 +74,25 @@ public struct PeerIdentity: Hashable, Sendable, Codable {
 }
 
 /// The answer to a hello that lets the caller in (aion.v1.Welcome).
-public struct Welcome: Hashable, Sendable {
+package struct Welcome: Hashable, Sendable {
   /// The newest version that both sides speak.
-  public var version: ProtocolVersion
+  package var version: ProtocolVersion
   /// The cluster that the host belongs to.
-  public var cluster: ClusterID
+  package var cluster: ClusterID
   /// The member or node that the caller has reached.
-  public var host: HostIdentity
+  package var host: HostIdentity
   /// The caller's role; nil on a connection between members.
-  public var role: ClientRole?
+  package var role: ClientRole?
   /// `node` or `monitor`, for a reader that has such a role.
   var narrowRole: String?
   /// The longest frame that the host takes.
-  public var frameLimit: ByteCount
+  package var frameLimit: ByteCount
   /// The members that the server knows, itself included, by ascending id.
-  public var peers: [PeerIdentity]
+  package var peers: [PeerIdentity]
   /// For a client. Nil from nodes, and from members before release 0.7.0.
   package var founding: FoundingMarks?
 
-  public init(
+  package init(
     version: ProtocolVersion, cluster: ClusterID, host: HostIdentity, role: ClientRole?,
     frameLimit: ByteCount, peers: [PeerIdentity]
   ) {
@@ -139,7 +139,7 @@ public enum HelloRefusal: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 /// The server's identity, as it introduces itself.
-public enum HostIdentity: Hashable, Sendable {
+package enum HostIdentity: Hashable, Sendable {
   /// A member of the control plane.
   case replica(PeerIdentity)
   /// A node of the database, which executes fragments.

@@ -45,10 +45,6 @@ package protocol LeaderService: Sendable {
   var ownFacts: MemberFacts { get }
 }
 
-extension ControlPlaneService {
-  var asLeader: (any LeaderService)? { self as? any LeaderService }
-}
-
 extension ClusterError {
   static let watchesNoShards = ClusterError.other(
     sqlState: "0A000", message: "this server does not watch shards")

@@ -1,12 +1,12 @@
-public import AionCatalog
-public import AionModel
+package import AionCatalog
+package import AionModel
 
 /// The service of a process for its clients: the port between the server and the member that it
 /// runs. `OperationServer` calls it for each request.
 ///
 /// Every `async` call runs in a task of its own, which is cancelled when the client stops waiting
 /// or its time is over. The call must then end with `cancelled`.
-public protocol ControlPlaneService: Sendable {
+package protocol ControlPlaneService: Sendable {
   /// The same as `CommandProposer.propose`.
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied
 
@@ -41,11 +41,20 @@ public protocol ControlPlaneService: Sendable {
   /// `closed`. Only for a host that has a single service.
   func sharesSnapshot(for query: Query) -> Bool
 
-  /// The changes at `index` and after it, as soon as an entry there has been applied, whether it
-  /// changed something or not.
+  /// Follows the changes from `index` on.
   ///
-  /// - Throws: `compacted` when changes from `index` on are no longer all kept.
-  func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage
+  /// - Throws: `closed`; `Refusals.tooManyWatchers`.
+  func watch(_ interest: Interest, from index: LogIndex) throws(ClusterError) -> ChangeWatch
+
+  /// How current the member's state is; nil while it starts or ends.
+  var contact: MemberContact? { get }
+  /// The states that it keeps for long reads.
+  var pins: PinnedStates { get }
+  /// Nil for a service that supervises no nodes and shards.
+  var asLeader: (any LeaderService)? { get }
+
+  /// Removes a member although no live majority may stay.
+  func forceRemoval(of replica: ReplicaID) async throws(ClusterError)
 
   /// The status of the member; never waits for the disk.
   func status() async -> ServiceStatus
@@ -67,28 +76,28 @@ public protocol ControlPlaneService: Sendable {
 
 extension ControlPlaneService {
   /// By default every write has a task.
-  public func propose(
+  package func propose(
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool { false }
 
   /// By default every read has a task.
-  public func snapshot(
+  package func snapshot(
     for query: Query, _ freshness: Freshness,
     done: @escaping @Sendable (Result<ClusterSnapshot, ClusterError>) -> Void
   ) -> Bool { false }
 
   /// By default each read has a call of its own.
-  public func sharesSnapshot(for query: Query) -> Bool { false }
+  package func sharesSnapshot(for query: Query) -> Bool { false }
 
   /// For services without maintenance.
-  public func maintain(
+  package func maintain(
     _ request: MaintenanceRequest
   ) async throws(ClusterError) -> [MaintenanceStep] {
     throw .other(sqlState: "0A000", message: "this server maintains no shards")
   }
 
   /// From the state alone.
-  public func answer(
+  package func answer(
     to query: Query, _ freshness: Freshness
   ) async throws(ClusterError) -> ReadAnswer {
     try await snapshot(freshness).answer(to: query)

@@ -1,19 +1,19 @@
-public import AionCatalog
-public import AionModel
+package import AionCatalog
+package import AionModel
 
 /// Asks the leader for one pass of maintenance over the shards of a database, by the policy that
 /// its server is configured with (aion.v1.Maintenance).
 ///
 /// It is sent in place of an `Operation`. It is not a case of that enum, because servers of release
 /// 0.1.0 would not know it.
-public struct MaintenanceRequest: Hashable, Sendable {
-  public var database: DatabaseID
+package struct MaintenanceRequest: Hashable, Sendable {
+  package var database: DatabaseID
   /// Whether the pass runs on a copy of the state, to see its plans only.
-  public var isDryRun: Bool
+  package var isDryRun: Bool
   /// The client's reason, which the log records beside those of the planners.
-  public var cause: String?
+  package var cause: String?
   /// The client, as the server identified it. It is never sent.
-  public internal(set) var author: ChangeOrigin.Author?
+  package internal(set) var author: ChangeOrigin.Author?
   /// The nodes whose replicas the client declares caught up.
   package var caughtUpNodes: [NodeID] = []
   /// Whether the pass removes all learners that no shard needs, not only the leader's own.
@@ -23,13 +23,13 @@ public struct MaintenanceRequest: Hashable, Sendable {
 
   var hasOptions: Bool { !caughtUpNodes.isEmpty || dropsLearners || onlyRemoves }
 
-  public init(database: DatabaseID, isDryRun: Bool) {
+  package init(database: DatabaseID, isDryRun: Bool) {
     self.database = database
     self.isDryRun = isDryRun
   }
 
   /// The role that a client needs for this.
-  public var neededRole: ClientRole { isDryRun ? .reader : .writer }
+  package var neededRole: ClientRole { isDryRun ? .reader : .writer }
 }
 
 /// One plan of a maintenance pass, with its outcome (aion.v1.MaintenancePage.Step).

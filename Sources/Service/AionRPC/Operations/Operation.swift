@@ -1,8 +1,8 @@
-public import AionCatalog
+package import AionCatalog
 public import AionModel
 
 /// A client's request to a control plane (aion.v1.Operation).
-public enum Operation: Hashable, Sendable {
+package enum Operation: Hashable, Sendable {
   /// Applies a command batch. With a stamp, the request may be repeated.
   case propose(CommandBatch)
   case read(Query, Freshness)
@@ -16,7 +16,7 @@ public enum Operation: Hashable, Sendable {
   case heartbeat(Heartbeat)
 
   /// The role that a client needs for this.
-  public var neededRole: ClientRole {
+  package var neededRole: ClientRole {
     switch self {
     case .read, .snapshot, .changes, .status: .reader
     case .propose(let batch): batch.concernsMembers ? .admin : .writer
@@ -39,7 +39,7 @@ extension Operation {
 
 extension Operation {
   /// The nodes of the database on whose behalf this is sent.
-  public var nodes: [NodeID] {
+  package var nodes: [NodeID] {
     switch self {
     case .heartbeat(let heartbeat): [heartbeat.node]
     case .propose(let batch): batch.commands.compactMap(\.subjects.registeredNode)
@@ -67,7 +67,7 @@ public enum Freshness: Hashable, Sendable {
 }
 
 /// A change to the group of members.
-public enum Management: Hashable, Sendable {
+package enum Management: Hashable, Sendable {
   /// Adds a member, as a learner.
   case add(PeerIdentity)
   /// Lets a learner vote.
@@ -81,7 +81,7 @@ public enum Management: Hashable, Sendable {
 }
 
 /// The answer to an operation (aion.v1.OperationAnswer).
-public enum OperationAnswer: Hashable, Sendable {
+package enum OperationAnswer: Hashable, Sendable {
   /// The change was made.
   case applied(Applied)
   /// Nothing was changed, unless `ClusterError.leavesChangeOpen` is true.
@@ -93,13 +93,13 @@ public enum OperationAnswer: Hashable, Sendable {
 }
 
 /// After the last chunk of a state: its version.
-public struct SnapshotEnd: Hashable, Sendable {
+package struct SnapshotEnd: Hashable, Sendable {
   /// The last log index that the state includes.
-  public var index: LogIndex
+  package var index: LogIndex
   /// The digest of the state, to verify the received one.
-  public var digest: StateDigest
+  package var digest: StateDigest
 
-  public init(index: LogIndex, digest: StateDigest) {
+  package init(index: LogIndex, digest: StateDigest) {
     self.index = index
     self.digest = digest
   }

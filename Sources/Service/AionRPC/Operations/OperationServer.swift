@@ -11,24 +11,20 @@ import AionWire
 /// connection's event loop, and the member's thread calls back with the answer. It declines
 /// everything else, such as a list of all shards. `serve` handles that in a task, and moves long
 /// work to another executor.
-///
-///     func serve(_ request: Request, …) async -> Response {
-///       await OperationServer(service).serve(request, for: client, through: items)
-///     }
-public struct OperationServer<Service: ControlPlaneService>: Sendable {
+package struct OperationServer<Service: ControlPlaneService>: Sendable {
   let service: Service
   private let heartbeat: Duration
 
   /// - Parameter heartbeat: How often a client that follows changes gets the member's position
   ///   while nothing happens.
-  public init(_ service: Service, heartbeat: Duration = .seconds(1)) {
+  package init(_ service: Service, heartbeat: Duration = .seconds(1)) {
     self.service = service
     self.heartbeat = heartbeat
   }
 
   /// Handles one request. Runs in the request's own task, which may be on an event loop, so long
   /// work is done elsewhere.
-  public func serve(
+  package func serve(
     _ request: Request, for client: ClientIdentity, through items: ItemStream
   ) async -> Response {
     let operation: Operation
@@ -37,10 +33,10 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
       return await serve(further: asked, for: client, through: items)
     }
     do throws(ClusterError) {
-      if case .manage(.remove(let replica)) = operation, let member = service as? any MemberService,
+      if case .manage(.remove(let replica)) = operation,
         (try? ForcedRemoval(decoding: request.payload)) != nil
       {
-        try await member.forceRemoval(of: replica)
+        try await service.forceRemoval(of: replica)
         return .answer(OperationAnswer.status(await service.status()).encoded())
       }
       // Routers learn of a failover by the changes, which must not wait behind lists.
@@ -78,7 +74,7 @@ public struct OperationServer<Service: ControlPlaneService>: Sendable {
   /// Begins to handle a request that needs no task: a write, or a short read.
   ///
   /// - Returns: false if the request needs `serve`.
-  public func begin(
+  package func begin(
     _ request: Request, for client: ClientIdentity, answer: PendingAnswer
   ) -> Bool {
     let operation: Operation

@@ -1,10 +1,10 @@
-public import AionCatalog
-public import AionModel
+package import AionCatalog
+package import AionModel
 
 /// A read of the contracts as a value, which can be sent over a network.
 ///
 /// It gets no new cases: a new read is a `StateQuery`.
-public enum Query: Hashable, Sendable {
+package enum Query: Hashable, Sendable {
   /// Only the versions of the state.
   case versions
   case databases
@@ -42,26 +42,26 @@ extension Query {
 }
 
 /// The result of a query (aion.v1.ReadAnswer); fields that the query does not ask for are empty.
-public struct ReadAnswer: Hashable, Sendable {
+package struct ReadAnswer: Hashable, Sendable {
   /// The last log index that the state includes.
-  public var index: LogIndex
-  public var catalogVersion: CatalogVersion
-  public var placementEpoch: PlacementEpoch
-  public var databases: [DatabaseDescriptor] = []
-  public var roles: [ClusterRoleDescriptor] = []
-  public var nodes: [NodeDescriptor] = []
-  public var shards: [ShardDescriptor] = []
-  public var transactions: [TxnRecord] = []
+  package var index: LogIndex
+  package var catalogVersion: CatalogVersion
+  package var placementEpoch: PlacementEpoch
+  package var databases: [DatabaseDescriptor] = []
+  package var roles: [ClusterRoleDescriptor] = []
+  package var nodes: [NodeDescriptor] = []
+  package var shards: [ShardDescriptor] = []
+  package var transactions: [TxnRecord] = []
   /// Where to send a read or a write.
-  public var leaders: [ShardPlacement] = []
+  package var leaders: [ShardPlacement] = []
   /// The lease of the shard's leader; at most one.
-  public var leases: [EpochLease] = []
+  package var leases: [EpochLease] = []
   /// The key of the shard that a reference means; at most one.
-  public var keys: [ShardKey] = []
+  package var keys: [ShardKey] = []
   /// The answer to a `StateQuery`, in that query's wire form.
   var encodedAnswer: [UInt8] = []
 
-  public init(
+  package init(
     index: LogIndex, catalogVersion: CatalogVersion, placementEpoch: PlacementEpoch
   ) {
     self.index = index
@@ -72,7 +72,7 @@ public struct ReadAnswer: Hashable, Sendable {
 
 extension ClusterSnapshot {
   /// - Throws: As the read of the contract.
-  public func answer(to query: Query) throws(ClusterError) -> ReadAnswer {
+  package func answer(to query: Query) throws(ClusterError) -> ReadAnswer {
     var answer = ReadAnswer(
       index: applied, catalogVersion: catalogVersion, placementEpoch: placementEpoch)
     switch query {

@@ -42,11 +42,11 @@ extension QueryRequest: FurtherRequest {
     return .read(try answer(from: await service.snapshot(freshness), keptIn: pins))
   }
 
-  /// Nil if the request has no pin, or the service keeps none.
+  /// Nil if the request has no pin.
   func pins(
     of service: some ControlPlaneService, for client: ClientIdentity
   ) -> PinnedStates.Account? {
-    pin == nil ? nil : (service as? any PinningService)?.pins.account(of: client.origin)
+    pin == nil ? nil : service.pins.account(of: client.origin)
   }
 
   func pinnedState(in pins: PinnedStates.Account?) -> ClusterSnapshot? {

@@ -153,7 +153,7 @@ extension PeerLink {
       cluster: terms.host.cluster, addressee: .replica(peer),
       caller: .replica(terms.host.identity, lane), frameLimit: terms.limits.frame)
     hello.process = terms.process
-    hello.settings = (terms.host as? any SettingsHost)?.settings ?? [:]
+    hello.settings = terms.host.settings
     let keys = terms.keyring.current
     var limits = terms.limits
     limits.helloTime = state.withLock { $0.helloTime.current }

@@ -1,22 +1,22 @@
 package import AionCatalog
-public import AionModel
+package import AionModel
 
 /// A client's request (aion.v1.Request). The transport carries it, and only the service interprets
 /// it.
-public struct Request: Hashable, Sendable {
+package struct Request: Hashable, Sendable {
   /// How long the client waits; after that the request is cancelled on both sides.
-  public var timeout: Duration
+  package var timeout: Duration
   /// Items that may be sent before the client gives further credit.
-  public var credit: Int
+  package var credit: Int
   /// The encoded request, such as an `Operation`.
-  public var payload: [UInt8]
+  package var payload: [UInt8]
   /// Whether a member that does not lead passes the request on to the leader: the client does not
   /// reach the leader itself. It is passed on once.
-  public var mayBePassedOn = false
+  package var mayBePassedOn = false
   /// The client for which a member passes the request on.
   package var author: ChangeOrigin.Author?
 
-  public init(_ payload: [UInt8], timeout: Duration, credit: Int = 0) {
+  package init(_ payload: [UInt8], timeout: Duration, credit: Int = 0) {
     self.payload = payload
     self.timeout = timeout
     self.credit = credit
@@ -24,13 +24,13 @@ public struct Request: Hashable, Sendable {
 }
 
 /// The last answer to a request (aion.v1.Response).
-public enum Response: Hashable, Sendable {
+package enum Response: Hashable, Sendable {
   case answer([UInt8])
   case failure(RequestFailure)
 }
 
 /// Why a request was not answered; the service's own refusals are answers.
-public enum RequestFailure: Error, Hashable, Sendable, CustomStringConvertible {
+package enum RequestFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// The client's role does not allow it.
   case forbidden(needs: ClientRole, has: ClientRole)
   /// The client's credentials do not allow it to act for the node.
@@ -48,7 +48,7 @@ public enum RequestFailure: Error, Hashable, Sendable, CustomStringConvertible {
   /// The caller's task was cancelled. Whether anything was done is not known.
   case cancelled
 
-  public var description: String {
+  package var description: String {
     switch self {
     case .forbidden(let needs, let has):
       Self.words(needs: needs, has: "\(has)")

@@ -1,4 +1,4 @@
-public import AionModel
+package import AionModel
 package import NIOCore
 import Synchronization
 
@@ -6,52 +6,54 @@ import Synchronization
 ///
 /// Each envelope is sent once. Without a connection, or with a full outbox, it is dropped and
 /// counted, and `dropped` is called.
-public final class Endpoint: Sendable {
+package final class Endpoint: Sendable {
   /// How an endpoint is set up.
-  public struct Setup: Sendable {
+  package struct Setup: Sendable {
     /// Where to listen; port 0 lets the system choose.
-    public var address: Address
+    package var address: Address
     /// `address`, when this process has taken it before.
-    public var reserved: ReservedAddress?
+    package var reserved: ReservedAddress?
     /// The process's certificate, and the authority that it trusts.
-    public var security = TransportSecurity.plaintext()
+    package var security = TransportSecurity.plaintext()
     /// How often to look whether the files of `security` have changed; nil for never.
     package var reloadInterval: Duration? = CredentialFiles.standardInterval
     /// The rights of clients. By default they follow from `security`.
-    public var policy = AccessPolicy()
+    package var policy = AccessPolicy()
     /// The limits of all connections, including those that the endpoint opens itself.
-    public var limits = ConnectionLimits()
+    package var limits = ConnectionLimits()
     /// Threads that connections share.
-    public var threads = 2
+    package var threads = 2
     /// The event loop that sends messages to members and, without TLS, receives theirs; nil: one of
     /// those threads.
     package var peerLoop: (any EventLoop)?
     /// Identifies this process to other members, whichever member it claims to be.
     package var process = UInt64.random(in: 1...UInt64.max)
     /// The seed for the jitter of reconnections.
-    public var seed: UInt64
+    package var seed: UInt64
     /// Called when a message to this member was dropped; from any thread.
-    public var dropped: @Sendable (ReplicaID) -> Void = { _ in }
+    package var dropped: @Sendable (ReplicaID) -> Void = { _ in }
     /// Called when a connection to this member broke, as it does when its process ends; from any
     /// thread.
-    public var lost: @Sendable (ReplicaID) -> Void = { _ in }
+    package var lost: @Sendable (ReplicaID) -> Void = { _ in }
     /// Called when a member cannot be reached, once for each reason; from any thread.
-    public var notReached: @Sendable (ReplicaID, ConnectionEnd) -> Void = { _, _ in }
+    package var notReached: @Sendable (ReplicaID, ConnectionEnd) -> Void = { _, _ in }
 
     /// An endpoint on loopback without TLS.
-    public init(address: Address, seed: UInt64) {
+    package init(address: Address, seed: UInt64) {
       self.address = address
       self.seed = seed
     }
 
     /// The same with a random seed.
-    public init(address: Address) { self.init(address: address, seed: .random(in: 0...UInt64.max)) }
+    package init(address: Address) {
+      self.init(address: address, seed: .random(in: 0...UInt64.max))
+    }
   }
 
   /// Where it listens.
-  public var address: Address { listener.address }
+  package var address: Address { listener.address }
   /// Counts of its connections, messages and requests.
-  public var meters: TransportMeters { listener.meters }
+  package var meters: TransportMeters { listener.meters }
 
   /// The certificates and the policy in force.
   package var keys: Keyring.Keys { listener.keyring.current }
@@ -86,7 +88,7 @@ public final class Endpoint: Sendable {
   /// Begins to listen. Changed files of `security` take effect by themselves, as with `renew`.
   ///
   /// - Throws: `ListenFault`; nothing is left behind then.
-  public static func start(
+  package static func start(
     _ setup: Setup, for host: any Host
   ) async throws(ListenFault) -> Endpoint {
     let files = CredentialFiles(setup.security, setup.policy)
@@ -116,7 +118,7 @@ public final class Endpoint: Sendable {
   /// ends if its token or certificate holds no more, or gives other rights now.
   ///
   /// - Throws: Why the files cannot be used; nothing has changed then.
-  public func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
+  package func renew(_ security: TransportSecurity, _ policy: AccessPolicy) throws(TLSFault) {
     try files.renew(security, policy, applying: apply)
   }
 
@@ -130,7 +132,7 @@ public final class Endpoint: Sendable {
 
   /// Closes all connections, and listens no more. Requests that are being worked on are cancelled,
   /// and waited for.
-  public func close() async {
+  package func close() async {
     let links = state.withLock { state in
       state.isClosed = true
       state.following?.cancel()
@@ -149,12 +151,12 @@ public final class Endpoint: Sendable {
 
 extension Endpoint {
   /// Connects to a member, or sets its new address.
-  public func connect(to peer: ReplicaID, at address: Address) {
+  package func connect(to peer: ReplicaID, at address: Address) {
     connect(to: peer, atAnyOf: [address])
   }
 
   /// The same for several possible addresses, which are tried one after the other.
-  public func connect(to peer: ReplicaID, atAnyOf addresses: [Address]) {
+  package func connect(to peer: ReplicaID, atAnyOf addresses: [Address]) {
     guard !addresses.isEmpty else { return }
     let links = state.withLock { state -> Links? in
       guard !state.isClosed else { return nil }
@@ -177,21 +179,21 @@ extension Endpoint {
   }
 
   /// The member made contact itself: connects to it at once if the next attempt was delayed.
-  public func connectNow(to peer: ReplicaID) {
+  package func connectNow(to peer: ReplicaID) {
     let links = state.withLock { $0.links[peer] }
     links?.messages.start()
     links?.snapshots.start()
   }
 
   /// Closes the connections to a member that was removed.
-  public func disconnect(from peer: ReplicaID) {
+  package func disconnect(from peer: ReplicaID) {
     let links = state.withLock { $0.links.removeValue(forKey: peer) }
     links?.messages.close()
     links?.snapshots.close()
   }
 
   /// Sends, or drops. Envelopes of one lane arrive in order, or not at all.
-  public func send(_ envelope: [UInt8], to peer: ReplicaID, over lane: Hello.Lane = .messages) {
+  package func send(_ envelope: [UInt8], to peer: ReplicaID, over lane: Hello.Lane = .messages) {
     guard let links = state.withLock({ $0.links[peer] }) else {
       meters.droppedEnvelopes.add()
       return terms.dropped(peer)
@@ -203,7 +205,7 @@ extension Endpoint {
   }
 
   /// The state of the connections to other members, by ascending id.
-  public var standings: [PeerStanding] {
+  package var standings: [PeerStanding] {
     state.withLock { $0.links }.sorted { $0.key < $1.key }.map { peer, links in
       let (isOpen, end) = links.messages.standing
       return PeerStanding(replica: peer, isConnected: isOpen, lastEnd: end)
@@ -212,13 +214,13 @@ extension Endpoint {
 }
 
 /// The state of the connections to another member.
-public struct PeerStanding: Hashable, Sendable {
+package struct PeerStanding: Hashable, Sendable {
   /// The member.
-  public var replica: ReplicaID
+  package var replica: ReplicaID
   /// Whether messages can be sent to it at the moment.
-  public var isConnected: Bool
+  package var isConnected: Bool
   /// Why there is no connection, once one was tried.
-  public var lastEnd: ConnectionEnd?
+  package var lastEnd: ConnectionEnd?
 
   package init(replica: ReplicaID, isConnected: Bool, lastEnd: ConnectionEnd? = nil) {
     self.replica = replica

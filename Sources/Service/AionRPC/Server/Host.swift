@@ -1,9 +1,9 @@
 package import AionCatalog
-public import AionModel
+package import AionModel
 
 /// The process behind a listener, as its clients see it. Called from event loops, so it must not
 /// block.
-public protocol RequestHost: Sendable {
+package protocol RequestHost: Sendable {
   /// Callers of another cluster are refused.
   var cluster: ClusterID { get }
   /// The identity that the process presents to others.
@@ -32,12 +32,19 @@ public protocol RequestHost: Sendable {
 }
 
 /// A member's process, as clients and other members see it.
-public protocol Host: RequestHost {
+package protocol Host: RequestHost {
   /// The identity that the member presents to others.
   var identity: PeerIdentity { get }
   /// The members that it knows, itself included, by ascending id.
   var peers: [PeerIdentity] { get }
 
+  /// For clients: which founding of its cluster it belongs to.
+  var foundingMarks: FoundingMarks? { get }
+  /// For other members, which compare them with their own.
+  var settings: SettingDigests { get }
+
+  /// A member has connected with these settings.
+  func met(_ peer: ReplicaID, with settings: SettingDigests)
   /// A member has introduced itself, with its address.
   func met(_ peer: PeerIdentity)
   /// Another member passed on a member's address, which may be out of date.
@@ -53,42 +60,42 @@ public protocol Host: RequestHost {
 
 extension RequestHost {
   /// By default this is ignored.
-  public func turnedAway(_ end: ConnectionEnd, from address: String) {}
+  package func turnedAway(_ end: ConnectionEnd, from address: String) {}
 
-  public var servesOnEventLoops: Bool { false }
+  package var servesOnEventLoops: Bool { false }
 
-  public func begin(
+  package func begin(
     _ request: Request, for client: ClientIdentity, answer: PendingAnswer
   ) -> Bool { false }
 
   /// For processes that are no members.
-  public var replicaHost: (any Host)? { nil }
+  package var replicaHost: (any Host)? { nil }
 }
 
 extension Host {
   /// Introduces itself as a member.
-  public var introduction: HostIdentity { .replica(identity) }
+  package var introduction: HostIdentity { .replica(identity) }
 
   /// Itself.
-  public var replicaHost: (any Host)? { self }
+  package var replicaHost: (any Host)? { self }
 
   /// By default nothing happens before the timeout.
-  public func lost(_ peer: ReplicaID) {}
+  package func lost(_ peer: ReplicaID) {}
 
   /// By default this is ignored.
-  public func met(_ twins: ReplicaTwins) {}
+  package func met(_ twins: ReplicaTwins) {}
 }
 
 /// Two processes that claim to be the same member, as after a machine was copied.
-public struct ReplicaTwins: Hashable, Sendable {
+package struct ReplicaTwins: Hashable, Sendable {
   /// The member that both processes claim to be.
-  public var replica: ReplicaID
+  package var replica: ReplicaID
   /// The address of the connected process.
-  public var address: String
+  package var address: String
   /// The address of the refused process.
-  public var refused: String
+  package var refused: String
 
-  public init(replica: ReplicaID, address: String, refused: String) {
+  package init(replica: ReplicaID, address: String, refused: String) {
     self.replica = replica
     self.address = address
     self.refused = refused
@@ -96,15 +103,15 @@ public struct ReplicaTwins: Hashable, Sendable {
 }
 
 /// A client as it was accepted.
-public struct ClientIdentity: Hashable, Sendable {
+package struct ClientIdentity: Hashable, Sendable {
   /// The client's name, for people.
-  public var name: String
+  package var name: String
   /// What the client may do.
-  public var role: ClientRole
+  package var role: ClientRole
   /// The nodes of the database that it may act for.
-  public var nodes = NodeRight.every
+  package var nodes = NodeRight.every
   /// The highest feature level that it knows.
-  public var knownLevel = FeatureLevel.newest
+  package var knownLevel = FeatureLevel.newest
   /// The author that the log records with the client's changes.
   package var origin = ChangeOrigin()
   /// Whether it is a member, which passes on requests of others.

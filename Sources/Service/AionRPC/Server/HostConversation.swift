@@ -87,7 +87,7 @@ final class HostConversation: Conversation {
   private func accept(_ admitted: Admitted, on connection: Connection) {
     let hello = admitted.hello
     if case .replica(let peer, _) = hello.caller {
-      (host as? any SettingsHost)?.met(peer.replica, with: hello.settings)
+      host.replicaHost?.met(peer.replica, with: hello.settings)
     }
     // Sent before the connection moves, since the other event loop may be blocked by a disk.
     let answer = Frame(.welcome, payload: admitted.welcome.encoded(within: connection.limits.hello))
@@ -165,7 +165,7 @@ final class HostConversation: Conversation {
       role: rights.keys?.role ?? rights.role, frameLimit: connection.limits.frame,
       peers: host.replicaHost?.peers ?? [])
     welcome.narrowRole = rights.narrowRole
-    if case .client = hello.caller { welcome.founding = (host as? any FoundedHost)?.foundingMarks }
+    if case .client = hello.caller { welcome.founding = host.replicaHost?.foundingMarks }
     return Admitted(hello: hello, welcome: welcome, rights: rights) {
       [host, keyring, callerAddress] in
       let refusal = credentials.objection(to: rights, under: keyring.current)

@@ -3,7 +3,7 @@ import Synchronization
 
 /// Sends the answers before the last one. The client gives credit for a number of items. Without
 /// credit, or room in the connection's outbox, the service waits. So a slow client costs no memory.
-public final class ItemStream: Sendable {
+package final class ItemStream: Sendable {
   private struct State {
     var credit: Int
     /// The sender, while it waits for credit.
@@ -30,7 +30,7 @@ public final class ItemStream: Sendable {
   ///
   /// - Returns: false when the client no longer waits for items, or the task is cancelled before
   ///   there is credit and room.
-  public func send(_ payload: [UInt8]) async -> Bool {
+  package func send(_ payload: [UInt8]) async -> Bool {
     await withTaskCancellationHandler {
       await send(Frame(.item, exchange: exchange, payload: payload))
     } onCancel: {

@@ -1,7 +1,7 @@
 import AionCatalog
 
 /// Where the answer to one request goes. The client may have stopped waiting: then it goes nowhere.
-public struct PendingAnswer: Sendable {
+package struct PendingAnswer: Sendable {
   let loop: ServingLoop
   // Used on the event loop only.
   private nonisolated(unsafe) let conversation: RequestConversation
@@ -17,7 +17,7 @@ public struct PendingAnswer: Sendable {
   ///
   /// - Parameter response: Computes the answer, on the event loop of the connection, so that a
   ///   thread with many answers does little for each.
-  public func callAsFunction(_ response: @escaping @Sendable () -> Response) {
+  package func callAsFunction(_ response: @escaping @Sendable () -> Response) {
     loop.run(.call { conversation.finish(exchange, with: response()) })
   }
 

@@ -2,11 +2,6 @@ package import AionCatalog
 package import AionModel
 import Synchronization
 
-/// A service that keeps states for readers (`StatePin`).
-package protocol PinningService: Sendable {
-  var pins: PinnedStates { get }
-}
-
 /// The states that a member keeps, so that a long read is not outdated by the writes beside it.
 ///
 /// A state shares with the present one all that has not changed since. So it costs nothing at

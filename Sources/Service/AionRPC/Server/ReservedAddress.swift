@@ -11,16 +11,16 @@ import Synchronization
 
 /// An address that is bound and not served yet: connections are refused. So a process finds out
 /// that its address is taken before it founds or joins a group.
-public final class ReservedAddress: Sendable {
+package final class ReservedAddress: Sendable {
   /// The address, with the port that the system chose if port 0 was requested.
-  public let address: Address
+  package let address: Address
   private let socket: Mutex<CInt?>
 
   /// Takes an address, if this process may listen there.
   ///
   /// - Throws: `ListenFault`: it is taken, not this machine's, reachable from others without TLS,
   ///   or the files of TLS are of no use.
-  public init(
+  package init(
     _ address: Address, security: TransportSecurity, policy: AccessPolicy
   ) throws(ListenFault) {
     try Listener.check(address, security)

@@ -5,7 +5,6 @@ import AionWire
 /// Sends the pages of one watch to a client.
 struct ChangeSender: Sendable {
   private let service: any ControlPlaneService
-  private let member: (any MemberService)?
   private let client: ClientIdentity
   private let items: ItemStream
   private let heartbeat: Duration
@@ -22,7 +21,6 @@ struct ChangeSender: Sendable {
     heartbeat: Duration
   ) {
     self.service = service
-    member = service as? any MemberService
     self.client = client
     self.items = items
     self.heartbeat = heartbeat
@@ -33,24 +31,19 @@ struct ChangeSender: Sendable {
   ///
   /// - Throws: The reason why it ended; it does not end by itself.
   func send(_ interest: Interest, from index: LogIndex) async throws(ClusterError) -> Never {
-    let watch = try (service as? any FeedService)?.watch(interest, from: index)
+    let watch = try service.watch(interest, from: index)
     // A client that is ahead may have followed another log. It must see that before this one grows.
-    if let contact = member?.contact, contact.applied < index.previous { watch?.interrupt() }
+    if let contact = service.contact, contact.applied < index.previous { watch.interrupt() }
     let tolerance = heartbeat / Self.bursts
     var next = index
     let turn: ChangeWatch.Turn = { [items] size throws(ClusterError) in
       try await items.takeTurn(for: size.bytes)
     }
     while true {
-      let alarm = Alarm.set(after: heartbeat, tolerance: tolerance) { watch?.interrupt() }
+      let alarm = Alarm.set(after: heartbeat, tolerance: tolerance) { watch.interrupt() }
       defer { alarm.cancel() }
-      let page: ChangePage
-      if let watch {
-        page = try await watch.next(after: turn)
-      } else {
-        page = try await ask(from: next)
-      }
-      if watch?.wasLong == false {
+      let page = try await watch.next(after: turn)
+      if !watch.wasLong {
         try await send(page, of: watch, asked: next)
       } else {
         try await withTaskExecutorPreference(globalConcurrentExecutor) { () throws(ClusterError) in
@@ -62,28 +55,8 @@ struct ChangeSender: Sendable {
     }
   }
 
-  /// For a service without a feed. The page is empty if nothing happens for a heartbeat.
-  private func ask(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    let outcome = await withTaskGroup(of: Result<ChangePage, ClusterError>?.self) { group in
-      group.addTask(executorPreference: globalConcurrentExecutor) {
-        do throws(ClusterError) {
-          return .success(try await service.changes(from: index))
-        } catch {
-          return .failure(error)
-        }
-      }
-      group.addTask {
-        await Alarm.sleep(for: heartbeat)
-        return nil
-      }
-      defer { group.cancelAll() }
-      return await group.next() ?? nil
-    }
-    return try outcome?.get() ?? ChangePage(changes: [], through: index.previous)
-  }
-
   private func send(
-    _ read: ChangePage, of watch: ChangeWatch?, asked index: LogIndex
+    _ read: ChangePage, of watch: ChangeWatch, asked index: LogIndex
   ) async throws(ClusterError) {
     var page = read
     if client.knownLevel < .newest, !page.changes.isEmpty {
@@ -93,8 +66,8 @@ struct ChangeSender: Sendable {
         throw .compacted(asked: index, oldest: last.index.next)
       }
     }
-    page.contact = member?.contact
-    page.isFiltered = watch?.interest ?? .everything != .everything
+    page.contact = service.contact
+    page.isFiltered = watch.interest != .everything
     var part = WireWriter()
     let count = page.changes.count + page.entries.count
     for place in 0..<count {
@@ -115,9 +88,9 @@ struct ChangeSender: Sendable {
 
   /// One change, as a field of its page. A page has either batches or entries.
   private func field(
-    at place: Int, of page: ChangePage, by watch: ChangeWatch?
+    at place: Int, of page: ChangePage, by watch: ChangeWatch
   ) -> (LogIndex, [UInt8]) {
-    if let watch, page.changes.isEmpty {
+    if page.changes.isEmpty {
       let change = page.entries[place]
       let bytes = watch.feed.encodings.bytes(at: change.index, as: .wireEntries(watch.interest)) {
         var writer = WireWriter()
@@ -134,7 +107,6 @@ struct ChangeSender: Sendable {
       return writer.take()
     }
     let form = SharedEncodings.Form.wire(showsPasswords: client.readsPasswords, client.knownLevel)
-    let shared = watch?.feed.encodings.bytes(at: change.index, as: form, encode: encode)
-    return (change.index, shared ?? encode())
+    return (change.index, watch.feed.encodings.bytes(at: change.index, as: form, encode: encode))
   }
 }

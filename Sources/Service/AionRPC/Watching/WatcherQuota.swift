@@ -2,12 +2,6 @@ package import AionCatalog
 package import AionModel
 import Synchronization
 
-/// A service that has its changes in a feed, and so can filter them for its clients.
-package protocol FeedService: Sendable {
-  /// - Throws: `closed`; `Refusals.tooManyWatchers`.
-  func watch(_ interest: Interest, from index: LogIndex) throws(ClusterError) -> ChangeWatch
-}
-
 extension Refusals {
   package static let tooManyWatchers = NamedRefusal("53300", beginning: "too many watchers: ") {
     (reason: String) in reason

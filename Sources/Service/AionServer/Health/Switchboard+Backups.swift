@@ -4,7 +4,7 @@ package import AionModel
 import AionRPC
 import AionRaft
 
-extension Switchboard: BackupWitness {
+extension Switchboard {
   /// Only the leader hears the hosts, so the other members ask it.
   func vetBackup(of state: ClusterSnapshot) async throws(ClusterError) {
     let discredited = ClusterError.other(

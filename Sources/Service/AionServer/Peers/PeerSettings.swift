@@ -47,7 +47,7 @@ final class PeerSettings: Sendable {
   func names(differingOn peer: ReplicaID) -> [String]? { differences.withLock { $0[peer] } }
 }
 
-extension Switchboard: SettingsHost {
+extension Switchboard {
   var settings: SettingDigests { peerSettings.own }
 
   func met(_ peer: ReplicaID, with settings: SettingDigests) {

@@ -15,7 +15,7 @@ import Synchronization
 /// notes that member's address and connects to it. It also outlasts the member: it listens before
 /// the directory is open and while it closes, and then drops messages and refuses requests. That is
 /// safe, because Raft repeats whatever is still needed.
-final class Switchboard: Host, FoundedHost, ReplicaDelegate {
+final class Switchboard: Host, ReplicaDelegate {
   let cluster: ClusterID
   /// Handles the heartbeats of node agents.
   let watch: NodeWatch

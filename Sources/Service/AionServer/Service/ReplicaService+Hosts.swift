@@ -102,7 +102,7 @@ extension ReplicaService: LeaderService {
   }
 }
 
-extension Switchboard: WriteGate {
+extension Switchboard {
   func vet(_ batch: CommandBatch) async throws(ClusterError) {
     _ = try await watch.runtime(of: leading()).ask(.vet(batch))
   }

@@ -16,11 +16,12 @@ import AionRaft
 ///
 /// It keeps no state. Each call looks the member up anew, and is refused if that is starting or
 /// closed.
-struct ReplicaService: ControlPlaneService, FeedService, PinningService {
+struct ReplicaService: ControlPlaneService {
   let switchboard: Switchboard
 
   var cluster: ClusterID { switchboard.cluster }
   var pins: PinnedStates { switchboard.pins }
+  var asLeader: (any LeaderService)? { self }
 
   func plane() throws(ClusterError) -> ReplicatedControlPlane {
     guard let plane = switchboard.plane else { throw .closed }
@@ -230,7 +231,7 @@ struct ReplicaService: ControlPlaneService, FeedService, PinningService {
   }
 }
 
-extension ReplicaService: MemberService {
+extension ReplicaService {
   func forceRemoval(of replica: ReplicaID) async throws(ClusterError) {
     try await change(.remove(replica), by: try plane())
   }

@@ -2,23 +2,23 @@
 /// each of its objects is (Herlihy & Wing, "Linearizability", 1990, theorem 1).
 ///
 /// Local reads are left out; `VersionOrder` checks them.
-public struct LinearizabilityChecker: Sendable {
+package struct LinearizabilityChecker: Sendable {
   /// The maximum number of configurations for one object. Above it the object is reported as
   /// undecided. A configuration takes about 100 bytes.
-  public var configurationLimit = 4_000_000
+  package var configurationLimit = 4_000_000
 
-  public init() {}
+  package init() {}
 
   /// Checks every object by the model of its kind (Docs/Internals/Testing.md).
   ///
   /// - Throws: `HistoryFault` if a kind has no model, or if the model does not have an operation.
-  public func check(_ history: History) throws(HistoryFault) -> LinearizabilityReport {
+  package func check(_ history: History) throws(HistoryFault) -> LinearizabilityReport {
     try check(history) { _ in nil }
   }
 
   /// Checks every object by the model that `models` returns, or by the model of its kind if that is
   /// nil.
-  public func check(
+  package func check(
     _ history: History, models: (HistoryKey) -> (any SequentialModel)?
   ) throws(HistoryFault) -> LinearizabilityReport {
     var report = LinearizabilityReport()

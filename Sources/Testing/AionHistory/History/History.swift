@@ -4,17 +4,17 @@ import AionModel
 ///
 /// The order of the events is the order in time: an operation that is invoked after another one has
 /// returned took place after it.
-public struct History: Sendable {
+package struct History: Sendable {
   /// The operations, in the order of their invocations.
-  public private(set) var operations: [HistoryOperation] = []
+  package private(set) var operations: [HistoryOperation] = []
   private var inFlight: [HistoryClient: Int] = [:]
   private var events = 0
   private var now = HistoryTime(0)
 
-  public init() {}
+  package init() {}
 
   /// Appends an event. After `info` a client may invoke a new operation.
-  public mutating func record(_ event: HistoryEvent) throws(HistoryFault) {
+  package mutating func record(_ event: HistoryEvent) throws(HistoryFault) {
     guard event.time >= now else { throw .timeWentBack(from: now, to: event.time) }
     switch event.step {
     case .invoke(let argument):

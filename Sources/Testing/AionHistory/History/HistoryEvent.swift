@@ -1,10 +1,10 @@
-public import AionModel
+package import AionModel
 
 /// One line of a history (Docs/Internals/Testing.md): a client invokes an operation, or learns its
 /// outcome.
-public struct HistoryEvent: Hashable, Sendable {
+package struct HistoryEvent: Hashable, Sendable {
   /// The kind of the event.
-  public enum Step: Hashable, Sendable {
+  package enum Step: Hashable, Sendable {
     /// The client sends its request, with the argument.
     case invoke(HistoryValue)
     /// The answer has arrived. A refusal that says something about the object is an answer, too.
@@ -17,23 +17,23 @@ public struct HistoryEvent: Hashable, Sendable {
   }
 
   /// The client that sends the request or gets the answer.
-  public var client: HistoryClient
+  package var client: HistoryClient
   /// The kind of the event, with the argument or the answer.
-  public var step: Step
+  package var step: Step
   /// The name of the operation, such as `read` or `write`. The object's model defines the names.
-  public var operation: String
+  package var operation: String
   /// The object of the operation.
-  public var key: HistoryKey
+  package var key: HistoryKey
   /// When the event occurred; never earlier than the event before it.
-  public var time: HistoryTime
+  package var time: HistoryTime
   /// With an answer: the log index of the change or of the read.
-  public var index: LogIndex?
+  package var index: LogIndex?
   /// With an invocation: the identity of the request, which makes it take effect exactly once.
-  public var request: HistoryRequest?
+  package var request: HistoryRequest?
   /// With an invocation: whether it is a read of one member's own state, which may lag.
-  public var isLocal: Bool
+  package var isLocal: Bool
 
-  public init(
+  package init(
     client: HistoryClient, step: Step, operation: String, key: HistoryKey, time: HistoryTime,
     index: LogIndex? = nil, request: HistoryRequest? = nil, isLocal: Bool = false
   ) {
@@ -48,8 +48,8 @@ public struct HistoryEvent: Hashable, Sendable {
   }
 
   /// Whether the operation changes nothing, judged by its name.
-  public var isRead: Bool { HistoryEvent.reads.contains(operation) }
+  package var isRead: Bool { HistoryEvent.reads.contains(operation) }
 
   /// Operations that change nothing in any model.
-  public static let reads: Set<String> = ["read", "list", "contains"]
+  package static let reads: Set<String> = ["read", "list", "contains"]
 }

@@ -1,5 +1,5 @@
 /// Why events are not a valid history, or cannot be checked.
-public enum HistoryFault: Error, Hashable, Sendable, CustomStringConvertible {
+package enum HistoryFault: Error, Hashable, Sendable, CustomStringConvertible {
   /// A line does not have the form that Docs/Internals/Testing.md describes.
   case malformed(line: Int, String)
   /// A client invokes an operation before the outcome of its last one.
@@ -13,7 +13,7 @@ public enum HistoryFault: Error, Hashable, Sendable, CustomStringConvertible {
   /// There is no model for objects of this kind.
   case unknownKind(HistoryKey)
 
-  public var description: String {
+  package var description: String {
     switch self {
     case .malformed(let line, let problem): "line \(line): \(problem)"
     case .busy(let client): "client \(client) asks while an operation of its is in flight"

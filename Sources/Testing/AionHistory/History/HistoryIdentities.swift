@@ -1,58 +1,58 @@
-public import AionModel
+import AionModel
 
 /// A client of a history. Jepsen calls it a process. It has at most one operation in flight.
 @frozen
-public struct HistoryClient: Identity {
-  public var rawValue: UInt64
+package struct HistoryClient: Identity {
+  package var rawValue: UInt64
 
   @inlinable
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
 /// Nanoseconds since the beginning of the run, by one monotonic clock for all clients.
 @frozen
-public struct HistoryTime: Identity {
-  public var rawValue: UInt64
+package struct HistoryTime: Identity {
+  package var rawValue: UInt64
 
   @inlinable
-  public init(rawValue: UInt64) { self.rawValue = rawValue }
+  package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
 /// The identity of a client's request, which makes it take effect exactly once, however often it is
 /// sent.
-public struct HistoryRequest: Hashable, Comparable, Sendable, CustomStringConvertible {
+package struct HistoryRequest: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The number of the client's session.
-  public var session: UInt64
+  package var session: UInt64
   /// The number of the request in its session. Later requests have higher ones.
-  public var sequence: UInt64
+  package var sequence: UInt64
 
-  public init(session: UInt64, sequence: UInt64) {
+  package init(session: UInt64, sequence: UInt64) {
     self.session = session
     self.sequence = sequence
   }
 
-  public static func < (left: HistoryRequest, right: HistoryRequest) -> Bool {
+  package static func < (left: HistoryRequest, right: HistoryRequest) -> Bool {
     (left.session, left.sequence) < (right.session, right.sequence)
   }
 
   /// `session/sequence`
-  public var description: String { "\(session)/\(sequence)" }
+  package var description: String { "\(session)/\(sequence)" }
 }
 
 /// The object of an operation. Each object is checked by itself.
-public struct HistoryKey: Hashable, Comparable, Sendable, CustomStringConvertible {
+package struct HistoryKey: Hashable, Comparable, Sendable, CustomStringConvertible {
   /// The kind of the object, which selects its model: the part of the key before the first `/`.
-  public var kind: String
+  package var kind: String
   /// The name of the object among those of its kind.
-  public var name: String
+  package var name: String
 
-  public init(kind: String, name: String) {
+  package init(kind: String, name: String) {
     self.kind = kind
     self.name = name
   }
 
   /// Parses `kind/name`. Without a `/` the text is the kind.
-  public init(_ text: String) {
+  package init(_ text: String) {
     // Splits by code points, because a name may begin with a combining mark.
     let parts = text.unicodeScalars.split(
       separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
@@ -60,10 +60,10 @@ public struct HistoryKey: Hashable, Comparable, Sendable, CustomStringConvertibl
     name = parts.count > 1 ? String(parts[1]) : ""
   }
 
-  public static func < (left: HistoryKey, right: HistoryKey) -> Bool {
+  package static func < (left: HistoryKey, right: HistoryKey) -> Bool {
     (left.kind, left.name) < (right.kind, right.name)
   }
 
   /// `kind/name`
-  public var description: String { name.isEmpty ? kind : "\(kind)/\(name)" }
+  package var description: String { name.isEmpty ? kind : "\(kind)/\(name)" }
 }

@@ -1,9 +1,9 @@
-public import AionModel
+package import AionModel
 
 /// An operation with its outcome.
-public struct HistoryOperation: Hashable, Sendable {
+package struct HistoryOperation: Hashable, Sendable {
   /// The outcome of the operation, as far as its client knows.
-  public enum Outcome: Hashable, Sendable {
+  package enum Outcome: Hashable, Sendable {
     /// Not known. An operation that is in flight at the end of the history counts as unknown, too.
     case unknown
     case answered(HistoryValue)
@@ -12,28 +12,28 @@ public struct HistoryOperation: Hashable, Sendable {
   }
 
   /// The client that sent the request.
-  public internal(set) var client: HistoryClient
+  package internal(set) var client: HistoryClient
   /// The name of the operation, such as `read` or `write`.
-  public internal(set) var operation: String
+  package internal(set) var operation: String
   /// The object of the operation.
-  public internal(set) var key: HistoryKey
+  package internal(set) var key: HistoryKey
   /// The argument of the request; `nothing` if it has none.
-  public internal(set) var argument: HistoryValue
+  package internal(set) var argument: HistoryValue
   /// The answer, or why there is none.
-  public internal(set) var outcome: Outcome
+  package internal(set) var outcome: Outcome
   /// The position of the invocation among the events of the history.
-  public internal(set) var invoked: Int
+  package internal(set) var invoked: Int
   /// The position of the answer or of the failure; nil if the outcome is unknown.
-  public internal(set) var returned: Int?
+  package internal(set) var returned: Int?
   /// The log index of the change or of the read, if the answer has it.
-  public internal(set) var index: LogIndex?
+  package internal(set) var index: LogIndex?
   /// The identity of the request, which makes it take effect exactly once.
-  public internal(set) var request: HistoryRequest?
+  package internal(set) var request: HistoryRequest?
   /// Whether it is a read of one member's own state, which may lag.
-  public internal(set) var isLocal: Bool
+  package internal(set) var isLocal: Bool
 
   /// `write 5 → 12`
-  public var description: String {
+  package var description: String {
     let asked = argument == .nothing ? operation : "\(operation) \(argument)"
     switch outcome {
     case .unknown: return asked + " → ?"

@@ -1,7 +1,7 @@
 import AionText
 
 /// An argument or an answer of an operation: a JSON value, without objects and without fractions.
-public enum HistoryValue: Hashable, Sendable, CustomStringConvertible {
+package enum HistoryValue: Hashable, Sendable, CustomStringConvertible {
   case nothing
   case flag(Bool)
   case number(Int64)
@@ -9,7 +9,7 @@ public enum HistoryValue: Hashable, Sendable, CustomStringConvertible {
   case list([HistoryValue])
 
   /// As in JSON.
-  public var description: String { json.description }
+  package var description: String { json.description }
 
   var json: JSONValue {
     switch self {
@@ -25,11 +25,11 @@ public enum HistoryValue: Hashable, Sendable, CustomStringConvertible {
 extension HistoryValue: ExpressibleByIntegerLiteral, ExpressibleByStringLiteral,
   ExpressibleByBooleanLiteral, ExpressibleByArrayLiteral
 {
-  public init(integerLiteral value: Int64) { self = .number(value) }
+  package init(integerLiteral value: Int64) { self = .number(value) }
 
-  public init(stringLiteral value: String) { self = .text(value) }
+  package init(stringLiteral value: String) { self = .text(value) }
 
-  public init(booleanLiteral value: Bool) { self = .flag(value) }
+  package init(booleanLiteral value: Bool) { self = .flag(value) }
 
-  public init(arrayLiteral elements: HistoryValue...) { self = .list(elements) }
+  package init(arrayLiteral elements: HistoryValue...) { self = .list(elements) }
 }

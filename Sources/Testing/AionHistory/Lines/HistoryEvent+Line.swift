@@ -16,10 +16,10 @@ import AionText
 /// | `local`     | invoke    | true when one replica answers from its own state           |
 extension HistoryEvent {
   /// The line, without its end.
-  public var line: String { json.description }
+  package var line: String { json.description }
 
   /// Appends the line, without its end.
-  public func append(to text: inout [UInt8]) { json.write(to: &text) }
+  package func append(to text: inout [UInt8]) { json.write(to: &text) }
 
   private var json: JSONValue {
     let (type, value): (String, HistoryValue) =

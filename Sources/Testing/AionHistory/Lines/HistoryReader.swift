@@ -1,25 +1,25 @@
 import AionText
 
 /// Reads a history from bytes that arrive in chunks. Empty lines are skipped.
-public struct HistoryReader: Sendable {
+package struct HistoryReader: Sendable {
   /// The events so far. `History.merged` merges the events of several files.
-  public private(set) var events: [HistoryEvent] = []
+  package private(set) var events: [HistoryEvent] = []
   private var lines = LineReader(longestLine: HistoryReader.longestLine)
 
   /// The maximum length of a line.
-  public static let longestLine = 1 << 20
+  package static let longestLine = 1 << 20
 
-  public init() {}
+  package init() {}
 
   /// Reads the next chunk, which may end anywhere.
-  public mutating func read(_ bytes: ArraySlice<UInt8>) throws(HistoryFault) {
+  package mutating func read(_ bytes: ArraySlice<UInt8>) throws(HistoryFault) {
     lines.append(bytes)
     try takeLines()
   }
 
   /// Ends the reading. An incomplete last line, as after a crash of the writer, is an error like
   /// any other.
-  public mutating func finish() throws(HistoryFault) {
+  package mutating func finish() throws(HistoryFault) {
     lines.finish()
     try takeLines()
   }
@@ -42,7 +42,7 @@ public struct HistoryReader: Sendable {
 
 extension History {
   /// The history of the events that were read.
-  public init(_ events: [HistoryEvent]) throws(HistoryFault) {
+  package init(_ events: [HistoryEvent]) throws(HistoryFault) {
     self.init()
     for event in events { try record(event) }
   }
@@ -50,7 +50,7 @@ extension History {
   /// Merges the events of several files, none of which has clients of another one. If events of
   /// different files have the same time, invocations come before returns, as far as the order
   /// within each file allows it. So the operations count as concurrent.
-  public static func merged(_ files: [[HistoryEvent]]) -> [HistoryEvent] {
+  package static func merged(_ files: [[HistoryEvent]]) -> [HistoryEvent] {
     var rests = files.map { $0[...] }
     var events: [HistoryEvent] = []
     while let next = rests.indices.filter({ !rests[$0].isEmpty }).min(by: { left, right in

@@ -1,17 +1,17 @@
 /// A sum: `add n` → nothing or the sum afterwards, `read` → the sum.
-public struct CounterModel: SequentialModel {
+package struct CounterModel: SequentialModel {
   /// An operation with its answer; nil if the answer is not known.
-  public enum Effect: Hashable, Sendable {
+  package enum Effect: Hashable, Sendable {
     case add(Int64, sum: Int64?)
     case read(Int64?)
   }
 
-  public let initialState: Int64
+  package let initialState: Int64
 
   /// - Parameter initial: The sum before the first operation.
-  public init(initial: Int64 = 0) { initialState = initial }
+  package init(initial: Int64 = 0) { initialState = initial }
 
-  public mutating func effect(of operation: HistoryOperation) throws(HistoryFault) -> Effect {
+  package mutating func effect(of operation: HistoryOperation) throws(HistoryFault) -> Effect {
     let sum: Int64?
     switch operation.answer {
     case nil, .nothing: sum = nil
@@ -25,7 +25,7 @@ public struct CounterModel: SequentialModel {
     }
   }
 
-  public func apply(_ effect: Effect, to state: Int64) -> Int64? {
+  package func apply(_ effect: Effect, to state: Int64) -> Int64? {
     switch effect {
     case .add(let number, let sum):
       sum == nil || sum == state &+ number ? state &+ number : nil
@@ -33,25 +33,25 @@ public struct CounterModel: SequentialModel {
     }
   }
 
-  public func isRead(_ effect: Effect) -> Bool {
+  package func isRead(_ effect: Effect) -> Bool {
     if case .read = effect { true } else { false }
   }
 
-  public func mark(of state: Int64) -> Int64? { state }
+  package func mark(of state: Int64) -> Int64? { state }
 
-  public func needs(_ effect: Effect) -> Int64? {
+  package func needs(_ effect: Effect) -> Int64? {
     switch effect {
     case .add(let number, let sum): sum.map { $0 &- number }
     case .read(let sum): sum
     }
   }
 
-  public func changes(_ effect: Effect) -> MarkChange {
+  package func changes(_ effect: Effect) -> MarkChange {
     switch effect {
     case .add(_, let sum): sum.map(MarkChange.to) ?? .unknown
     case .read: .none
     }
   }
 
-  public func describe(_ state: Int64) -> String { "\(state)" }
+  package func describe(_ state: Int64) -> String { "\(state)" }
 }

@@ -2,9 +2,9 @@
 ///
 /// Every list that a read has returned has a number, and so has each of its prefixes. All other
 /// lists are one state, `beyond`, because no read distinguishes them.
-public struct ListModel: SequentialModel {
+package struct ListModel: SequentialModel {
   /// An operation. Lists and values are represented by their numbers.
-  public enum Effect: Hashable, Sendable {
+  package enum Effect: Hashable, Sendable {
     case append(Int32)
     /// nil if the answer is not known.
     case read(Int32?)
@@ -21,13 +21,13 @@ public struct ListModel: SequentialModel {
   /// For each list, the list without its last value, which has a lower number.
   private var shorter: [Int32] = [0]
 
-  public let initialState: Int32 = 0
+  package let initialState: Int32 = 0
   private static let beyond: Int32 = -1
 
   /// The list is empty at first.
-  public init() {}
+  package init() {}
 
-  public mutating func effect(of operation: HistoryOperation) throws(HistoryFault) -> Effect {
+  package mutating func effect(of operation: HistoryOperation) throws(HistoryFault) -> Effect {
     switch (operation.operation, operation.argument, operation.answer) {
     case ("append", let value, nil), ("append", let value, .nothing):
       return .append(values.number(of: value))
@@ -53,7 +53,7 @@ public struct ListModel: SequentialModel {
     return number
   }
 
-  public func apply(_ effect: Effect, to state: Int32) -> Int32? {
+  package func apply(_ effect: Effect, to state: Int32) -> Int32? {
     switch effect {
     case .append(let value):
       state == ListModel.beyond
@@ -62,31 +62,31 @@ public struct ListModel: SequentialModel {
     }
   }
 
-  public func isRead(_ effect: Effect) -> Bool {
+  package func isRead(_ effect: Effect) -> Bool {
     if case .read = effect { true } else { false }
   }
 
-  public func mark(of state: Int32) -> Int64? { Int64(state) }
+  package func mark(of state: Int32) -> Int64? { Int64(state) }
 
-  public func needs(_ effect: Effect) -> Int64? {
+  package func needs(_ effect: Effect) -> Int64? {
     if case .read(let list) = effect { list.map(Int64.init) } else { nil }
   }
 
-  public func changes(_ effect: Effect) -> MarkChange {
+  package func changes(_ effect: Effect) -> MarkChange {
     if case .read = effect { .none } else { .unknown }
   }
 
   /// Lists only grow.
-  public func canReach(_ mark: Int64, from state: Int32) -> Bool {
+  package func canReach(_ mark: Int64, from state: Int32) -> Bool {
     guard state != ListModel.beyond else { return false }
     var list = Int32(mark)
     while list > state { list = shorter[Int(list)] }
     return list == state
   }
 
-  public var everyState: [Int32]? { [ListModel.beyond] + Array(0..<Int32(texts.count)) }
+  package var everyState: [Int32]? { [ListModel.beyond] + Array(0..<Int32(texts.count)) }
 
-  public func describe(_ state: Int32) -> String {
+  package func describe(_ state: Int32) -> String {
     state == ListModel.beyond ? "a list that no client has read" : texts[Int(state)]
   }
 }

@@ -1,5 +1,5 @@
 /// The change that an effect makes to the mark of a state (`SequentialModel.mark`).
-public enum MarkChange: Hashable, Sendable {
+package enum MarkChange: Hashable, Sendable {
   /// The mark stays the same.
   case none
   /// If the mark changes, this is the new one.
@@ -13,22 +13,22 @@ public enum MarkChange: Hashable, Sendable {
 /// A mark is the visible part of a state, such as a register's value or a counter's sum.
 extension SequentialModel {
   /// nil if states have no marks.
-  public func mark(of state: State) -> Int64? { nil }
+  package func mark(of state: State) -> Int64? { nil }
 
   /// The mark that a state must have for this effect. If the answer is not known: the mark without
   /// which the effect changes nothing.
-  public func needs(_ effect: Effect) -> Int64? { nil }
+  package func needs(_ effect: Effect) -> Int64? { nil }
 
   /// Whether the effect may be impossible in some state with this mark.
-  public func avoids(_ mark: Int64, _ effect: Effect) -> Bool { true }
+  package func avoids(_ mark: Int64, _ effect: Effect) -> Bool { true }
 
   /// The change that the effect makes to the mark.
-  public func changes(_ effect: Effect) -> MarkChange { .unknown }
+  package func changes(_ effect: Effect) -> MarkChange { .unknown }
 
   /// Whether some sequence of operations may lead from the state to one with the mark.
-  public func canReach(_ mark: Int64, from state: State) -> Bool { true }
+  package func canReach(_ mark: Int64, from state: State) -> Bool { true }
 
   /// A list that includes all states that the object can have; nil if there are too many, or if
   /// they are not known.
-  public var everyState: [State]? { nil }
+  package var everyState: [State]? { nil }
 }

@@ -3,9 +3,9 @@
 /// `contains n` → true or false. `list` → all of them, sorted.
 ///
 /// Ids only rise, so that no id is used again, not even after a drop.
-public struct NameSetModel: SequentialModel {
+package struct NameSetModel: SequentialModel {
   /// The names that exist, and the highest id that was assigned.
-  public struct State: Hashable, Sendable {
+  package struct State: Hashable, Sendable {
     /// The numbers of the names, in ascending order.
     var names: [Int32]
     /// A lower bound of the highest id that was assigned.
@@ -13,7 +13,7 @@ public struct NameSetModel: SequentialModel {
   }
 
   /// An operation with its answer; nil if the answer is not known.
-  public enum Effect: Hashable, Sendable {
+  package enum Effect: Hashable, Sendable {
     case create(Int32, done: Bool?, id: Int64?)
     case drop(Int32, done: Bool?)
     case rename(Int32, Int32, done: Bool?)
@@ -22,17 +22,17 @@ public struct NameSetModel: SequentialModel {
   }
 
   private var names = Interner<String>()
-  public private(set) var initialState: State
+  package private(set) var initialState: State
 
   /// - Parameters:
   ///   - names: The names that exist before the first operation.
   ///   - greatestID: The highest id that was assigned before that.
-  public init(_ names: [String] = [], greatestID: Int64 = 0) {
+  package init(_ names: [String] = [], greatestID: Int64 = 0) {
     initialState = State(names: [], greatestID: greatestID)
     for name in names { initialState.insert(self.names.number(of: name)) }
   }
 
-  public mutating func effect(of operation: HistoryOperation) throws(HistoryFault) -> Effect {
+  package mutating func effect(of operation: HistoryOperation) throws(HistoryFault) -> Effect {
     switch operation.operation {
     case "create":
       let name = names.number(of: try operation.textArgument())
@@ -67,7 +67,7 @@ public struct NameSetModel: SequentialModel {
     return state.names
   }
 
-  public func apply(_ effect: Effect, to state: State) -> State? {
+  package func apply(_ effect: Effect, to state: State) -> State? {
     var after = state
     switch effect {
     case .create(let name, let done, let id):
@@ -94,14 +94,14 @@ public struct NameSetModel: SequentialModel {
     return after
   }
 
-  public func isRead(_ effect: Effect) -> Bool {
+  package func isRead(_ effect: Effect) -> Bool {
     switch effect {
     case .contains, .list: true
     case .create(_, let done, _), .drop(_, let done), .rename(_, _, let done): done == false
     }
   }
 
-  public func describe(_ state: State) -> String {
+  package func describe(_ state: State) -> String {
     "{" + state.names.map { names[$0] }.sorted().joined(separator: ", ") + "}"
   }
 }

@@ -1,19 +1,19 @@
 /// One value: `read`, `write v`, `cas [expected, v]` → true or false.
-public struct RegisterModel: SequentialModel {
+package struct RegisterModel: SequentialModel {
   /// Values are represented by their numbers.
-  public enum Effect: Hashable, Sendable {
+  package enum Effect: Hashable, Sendable {
     case read(Int32?)
     case write(Int32)
     case exchange(expected: Int32, new: Int32, answer: Bool?)
   }
 
   private var values = Interner<HistoryValue>()
-  public private(set) var initialState: Int32
+  package private(set) var initialState: Int32
 
   /// - Parameter initial: The value before the first write.
-  public init(initial: HistoryValue = .nothing) { initialState = values.number(of: initial) }
+  package init(initial: HistoryValue = .nothing) { initialState = values.number(of: initial) }
 
-  public mutating func effect(
+  package mutating func effect(
     of operation: HistoryOperation
   ) throws(HistoryFault) -> Effect {
     switch (operation.operation, operation.argument) {
@@ -29,7 +29,7 @@ public struct RegisterModel: SequentialModel {
     }
   }
 
-  public func apply(_ effect: Effect, to state: Int32) -> Int32? {
+  package func apply(_ effect: Effect, to state: Int32) -> Int32? {
     switch effect {
     case .read(let value): value == nil || value == state ? state : nil
     case .write(let value): value
@@ -42,16 +42,16 @@ public struct RegisterModel: SequentialModel {
     }
   }
 
-  public func isRead(_ effect: Effect) -> Bool {
+  package func isRead(_ effect: Effect) -> Bool {
     switch effect {
     case .read, .exchange(_, _, answer: false): true
     case .write, .exchange: false
     }
   }
 
-  public func mark(of state: Int32) -> Int64? { Int64(state) }
+  package func mark(of state: Int32) -> Int64? { Int64(state) }
 
-  public func needs(_ effect: Effect) -> Int64? {
+  package func needs(_ effect: Effect) -> Int64? {
     switch effect {
     case .read(let value): value.map(Int64.init)
     case .exchange(let expected, _, let answer): answer == false ? nil : Int64(expected)
@@ -59,23 +59,23 @@ public struct RegisterModel: SequentialModel {
     }
   }
 
-  public func avoids(_ mark: Int64, _ effect: Effect) -> Bool {
+  package func avoids(_ mark: Int64, _ effect: Effect) -> Bool {
     switch effect {
     case .read, .write: false
     case .exchange(let expected, _, let answer): answer == false && Int64(expected) == mark
     }
   }
 
-  public func changes(_ effect: Effect) -> MarkChange {
+  package func changes(_ effect: Effect) -> MarkChange {
     switch effect {
     case .read, .exchange(_, _, answer: false): .none
     case .write(let value), .exchange(_, let value, _): .to(Int64(value))
     }
   }
 
-  public var everyState: [Int32]? { Array(0..<Int32(values.values.count)) }
+  package var everyState: [Int32]? { Array(0..<Int32(values.values.count)) }
 
-  public func describe(_ state: Int32) -> String { "\(values[state])" }
+  package func describe(_ state: Int32) -> String { "\(values[state])" }
 }
 
 extension HistoryOperation {

@@ -1,7 +1,7 @@
 /// The behaviour of an object if operations are executed one by one. A history is linearizable if
 /// there is a moment for each operation, between its invocation and its return, so that the model
 /// gives the same answers in the order of these moments.
-public protocol SequentialModel {
+package protocol SequentialModel {
   associatedtype State: Hashable
   /// An operation with its answer, in a form that `apply` can handle fast. Equal effects must be
   /// equal values.

@@ -3,9 +3,9 @@
 /// `cas-version [expected version, v]` → version or false. Versions rise.
 ///
 /// A write that changes nothing can leave the version as it is.
-public struct VersionedRegisterModel: SequentialModel {
+package struct VersionedRegisterModel: SequentialModel {
   /// The number of the value, and its version as far as that is known.
-  public struct State: Hashable, Sendable {
+  package struct State: Hashable, Sendable {
     var value: Int32
     /// The version, or a lower bound if no client has seen it.
     var version: Int64
@@ -13,7 +13,7 @@ public struct VersionedRegisterModel: SequentialModel {
   }
 
   /// An operation with its answer, as far as that is known.
-  public struct Effect: Hashable, Sendable {
+  package struct Effect: Hashable, Sendable {
     enum Guard: Hashable, Sendable { case none, value(Int32), version(Int64) }
 
     enum Call: Hashable, Sendable {
@@ -33,16 +33,16 @@ public struct VersionedRegisterModel: SequentialModel {
   }
 
   private var values = Interner<HistoryValue>()
-  public private(set) var initialState: State
+  package private(set) var initialState: State
 
   /// - Parameters:
   ///   - initial: The value before the first write.
   ///   - version: The version of that value.
-  public init(initial: HistoryValue = .nothing, version: Int64 = 0) {
+  package init(initial: HistoryValue = .nothing, version: Int64 = 0) {
     initialState = State(value: values.number(of: initial), version: version, isExact: true)
   }
 
-  public mutating func effect(of operation: HistoryOperation) throws(HistoryFault) -> Effect {
+  package mutating func effect(of operation: HistoryOperation) throws(HistoryFault) -> Effect {
     switch (operation.operation, operation.argument) {
     case ("read", .nothing): return Effect(call: .read, answer: try seen(by: operation))
     case ("write", let value):
@@ -81,7 +81,7 @@ public struct VersionedRegisterModel: SequentialModel {
     }
   }
 
-  public func apply(_ effect: Effect, to state: State) -> State? {
+  package func apply(_ effect: Effect, to state: State) -> State? {
     switch effect.call {
     case .read: read(effect.answer, state)
     case .write(let value, let expected):
@@ -130,13 +130,13 @@ public struct VersionedRegisterModel: SequentialModel {
     }
   }
 
-  public func isRead(_ effect: Effect) -> Bool {
+  package func isRead(_ effect: Effect) -> Bool {
     effect.call == .read || effect.answer == .mismatch
   }
 
-  public func mark(of state: State) -> Int64? { Int64(state.value) }
+  package func mark(of state: State) -> Int64? { Int64(state.value) }
 
-  public func needs(_ effect: Effect) -> Int64? {
+  package func needs(_ effect: Effect) -> Int64? {
     switch (effect.call, effect.answer) {
     case (.read, .read(let value, _)): Int64(value)
     case (.write(_, .value(let expected)), .version),
@@ -146,7 +146,7 @@ public struct VersionedRegisterModel: SequentialModel {
     }
   }
 
-  public func avoids(_ mark: Int64, _ effect: Effect) -> Bool {
+  package func avoids(_ mark: Int64, _ effect: Effect) -> Bool {
     guard case .write(_, let expected) = effect.call else { return false }
     switch expected {
     case .none: return false
@@ -155,16 +155,16 @@ public struct VersionedRegisterModel: SequentialModel {
     }
   }
 
-  public func changes(_ effect: Effect) -> MarkChange {
+  package func changes(_ effect: Effect) -> MarkChange {
     guard case .write(let value, _) = effect.call, effect.answer != .mismatch else { return .none }
     return .to(Int64(value))
   }
 
-  public var everyState: [State]? {
+  package var everyState: [State]? {
     values.values.indices.map { State(value: Int32($0), version: .min, isExact: false) }
   }
 
-  public func describe(_ state: State) -> String {
+  package func describe(_ state: State) -> String {
     "\(values[state.value]) at version \(state.isExact ? "" : "≥ ")\(state.version)"
   }
 }

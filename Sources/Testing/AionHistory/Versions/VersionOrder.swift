@@ -11,7 +11,7 @@ import AionModel
 /// - A client's indexes never fall.
 /// - A request has one index, however often it was sent. The requests of a session have indexes in
 ///   the order of their sequence numbers.
-public struct VersionOrder: Sendable {
+package struct VersionOrder: Sendable {
   private struct InFlight {
     var event: HistoryEvent
     /// The highest index in any answer up to then.
@@ -38,12 +38,12 @@ public struct VersionOrder: Sendable {
   private var readings: [Reading: HistoryValue] = [:]
   private var sessions: [UInt64: Session] = [:]
 
-  public init() {}
+  package init() {}
 
   /// Checks the next event of a history, and records it in any case.
   ///
   /// - Returns: The violation, if the event breaks a rule.
-  public mutating func record(_ event: HistoryEvent) -> VersionViolation? {
+  package mutating func record(_ event: HistoryEvent) -> VersionViolation? {
     switch event.step {
     case .invoke:
       inFlight[event.client] = InFlight(event: event, known: known)

@@ -1,9 +1,9 @@
-public import AionModel
+package import AionModel
 
 /// An answer whose index contradicts earlier answers.
-public struct VersionViolation: Hashable, Sendable {
+package struct VersionViolation: Hashable, Sendable {
   /// The rule that is broken.
-  public enum Rule: Hashable, Sendable {
+  package enum Rule: Hashable, Sendable {
     /// A read began after a higher index was known.
     case stale(known: LogIndex)
     /// A change has an index that was known before the change was requested.
@@ -21,15 +21,15 @@ public struct VersionViolation: Hashable, Sendable {
   }
 
   /// The answer that breaks the rule.
-  public var event: HistoryEvent
+  package var event: HistoryEvent
   /// The log index in the answer.
-  public var index: LogIndex
+  package var index: LogIndex
   /// The rule that is broken, with the earlier answer that contradicts this one.
-  public var rule: Rule
+  package var rule: Rule
 }
 
 extension VersionViolation: CustomStringConvertible {
-  public var description: String {
+  package var description: String {
     "client \(event.client), \(event.operation) of \(event.key) at index \(index): \(reason)"
   }
 
@@ -50,7 +50,7 @@ extension VersionViolation: CustomStringConvertible {
 
 extension VersionOrder {
   /// The violations in the indexes of a complete run.
-  public static func violations(in events: [HistoryEvent]) -> [VersionViolation] {
+  package static func violations(in events: [HistoryEvent]) -> [VersionViolation] {
     var order = VersionOrder()
     return events.compactMap { order.record($0) }
   }

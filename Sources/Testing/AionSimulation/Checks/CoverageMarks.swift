@@ -1,8 +1,8 @@
 /// How often each rare case has occurred, in one run or in many. A simulation that never meets a
 /// case tests nothing about it.
-public struct CoverageMarks: Hashable, Sendable {
+package struct CoverageMarks: Hashable, Sendable {
   /// The cases that are counted, beside the injected faults.
-  public enum Mark: String, Hashable, Sendable, CaseIterable {
+  package enum Mark: String, Hashable, Sendable, CaseIterable {
     // Elections
     case election
     case voteRefused = "vote refused"
@@ -27,13 +27,13 @@ public struct CoverageMarks: Hashable, Sendable {
     case snapshotWritten = "snapshot written"
     case snapshotFailed = "snapshot not written"
     case snapshotOffered = "snapshot offered"
-    case snapshotPieceSent = "snapshot piece sent"
+    case snapshotChunkSent = "snapshot chunk sent"
     case snapshotRefused = "snapshot refused"
     case snapshotInstalled = "snapshot installed"
     // Members
     case membershipChanged = "membership changed"
     case jointConfiguration = "joint configuration"
-    case strangerRefused = "wiped replica refused"
+    case wipedMemberRefused = "wiped replica refused"
     case replacement = "lost replica replaced"
     // Clients
     case written = "write applied"
@@ -49,16 +49,16 @@ public struct CoverageMarks: Hashable, Sendable {
   private var counts: [Int]
   private var faults: [Int]
 
-  public init() {
+  package init() {
     counts = Array(repeating: 0, count: Mark.allCases.count)
     faults = Array(repeating: 0, count: FaultKind.allCases.count)
   }
 
-  public subscript(mark: Mark) -> Int {
+  package subscript(mark: Mark) -> Int {
     Mark.allCases.firstIndex(of: mark).map { counts[$0] } ?? 0
   }
 
-  public subscript(fault: FaultKind) -> Int { faults[Int(fault.concern) - 100] }
+  package subscript(fault: FaultKind) -> Int { faults[Int(fault.concern) - 100] }
 
   mutating func note(_ mark: Mark, if hasOccurred: Bool = true) {
     guard hasOccurred, let place = Mark.allCases.firstIndex(of: mark) else { return }
@@ -79,7 +79,7 @@ public struct CoverageMarks: Hashable, Sendable {
   }
 
   /// Adds the counts of another run.
-  public mutating func add(_ other: CoverageMarks) {
+  package mutating func add(_ other: CoverageMarks) {
     for place in counts.indices { counts[place] += other.counts[place] }
     for place in faults.indices { faults[place] += other.faults[place] }
   }

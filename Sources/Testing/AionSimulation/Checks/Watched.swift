@@ -1,13 +1,13 @@
-public import AionLog
-public import AionModel
-public import AionNode
-public import AionWire
+package import AionLog
+package import AionModel
+package import AionNode
+package import AionWire
 
 /// A state machine with a memory of its recent steps: the digest of each state, and the outcome of
 /// each command. So members can be compared at every index, and not only where they stop.
 ///
 /// The member runs it like any other state machine. Its files and snapshots are those of `Base`.
-public struct Watched<Base: StateMachine>: StateMachine {
+package struct Watched<Base: StateMachine>: StateMachine {
   private var base: Base
   private var digest: SnapshotDigest
   private var trail: [Step] = []
@@ -29,27 +29,27 @@ public struct Watched<Base: StateMachine>: StateMachine {
   }
 
   /// The outcome of a command with its index. A refused command has an index, too.
-  public struct Outcome: Sendable {
+  package struct Outcome: Sendable {
     /// The index of the command's entry.
-    public var index: LogIndex
+    package var index: LogIndex
     /// The outcome or the refusal of `Base`.
-    public var result: Result<Base.Outcome, ClusterError>
+    package var result: Result<Base.Outcome, ClusterError>
   }
 
   /// The state, with the steps that led to it.
-  public struct View: Sendable {
+  package struct View: Sendable {
     /// The state of `Base`.
-    public var base: Base.View
+    package var base: Base.View
     var trail: [Step]
   }
 
   static var longestTrail: Int { 512 }
 
   /// The initial state of `Base`, without steps.
-  public init() { self.init(Base()) }
+  package init() { self.init(Base()) }
 
   /// Keeps the steps of the view: after a failed sync they may not be checked yet.
-  public init(_ view: View) {
+  package init(_ view: View) {
     self.init(Base(view.base))
     trail = view.trail
   }
@@ -59,19 +59,19 @@ public struct Watched<Base: StateMachine>: StateMachine {
     digest = Base.summary(of: base.view).digest
   }
 
-  public static func decode(_ bytes: [UInt8]) throws(WireError) -> Base.Command {
+  package static func decode(_ bytes: [UInt8]) throws(WireError) -> Base.Command {
     try Base.decode(bytes)
   }
 
-  public static func levels(of command: Base.Command) -> CommandLevels {
+  package static func levels(of command: Base.Command) -> CommandLevels {
     Base.levels(of: command)
   }
 
-  public static func featureLevel(of view: View) -> FeatureLevel {
+  package static func featureLevel(of view: View) -> FeatureLevel {
     Base.featureLevel(of: view.base)
   }
 
-  public mutating func apply(
+  package mutating func apply(
     _ command: Base.Command, at index: LogIndex
   ) -> Result<Outcome, ClusterError> {
     let result = base.apply(command, at: index)
@@ -80,7 +80,7 @@ public struct Watched<Base: StateMachine>: StateMachine {
     return .success(Outcome(index: index, result: result))
   }
 
-  public mutating func advance(to index: LogIndex) {
+  package mutating func advance(to index: LogIndex) {
     base.advance(to: index)
     note(index, nil, isReported: false)
   }
@@ -95,24 +95,24 @@ public struct Watched<Base: StateMachine>: StateMachine {
   }
 
   /// The change that `Base` reports for the command.
-  public func change(
+  package func change(
     by command: Base.Command, at index: LogIndex, to outcome: Result<Outcome, ClusterError>
   ) -> Base.Change? {
     base.change(by: command, at: index, to: outcome.flatMap(\.result))
   }
 
   /// The view of the watched state machine, together with its trail.
-  public var view: View { View(base: base.view, trail: trail) }
+  package var view: View { View(base: base.view, trail: trail) }
 
-  public static func summary(of view: View) -> StateSummary { Base.summary(of: view.base) }
+  package static func summary(of view: View) -> StateSummary { Base.summary(of: view.base) }
 
-  public static func encode(
+  package static func encode(
     _ view: View, write: ([UInt8], Int) throws(LogFault) -> Void
   ) throws(LogFault) {
     try Base.encode(view.base, write: write)
   }
 
-  public static func decode(
+  package static func decode(
     at index: LogIndex, next: () throws(NodeFault) -> [UInt8]?
   ) throws(NodeFault) -> View {
     View(base: try Base.decode(at: index, next: next), trail: [])

@@ -1,19 +1,19 @@
-public import AionHistory
-public import AionModel
+package import AionHistory
+package import AionModel
 
 /// Records what clients asked and were answered about some objects, and checks at the end that each
 /// object was linearizable.
 ///
 /// This check uses the answers alone. The checks of the world itself use log indexes.
-public struct HistoryRecorder: Sendable {
-  public private(set) var history = History()
+package struct HistoryRecorder: Sendable {
+  package private(set) var history = History()
   private var open: [ClientID: HistoryEvent] = [:]
   private var now = HistoryTime(0)
 
-  public init() {}
+  package init() {}
 
   /// Records that a client has sent a request about one object.
-  public mutating func invoke(
+  package mutating func invoke(
     _ operation: String, _ argument: HistoryValue = .nothing, on key: HistoryKey,
     by client: ClientID, at time: WallTime
   ) {
@@ -26,7 +26,7 @@ public struct HistoryRecorder: Sendable {
   }
 
   /// Records the end of the client's open request. Does nothing if the request was not recorded.
-  public mutating func end(_ client: ClientID, _ step: HistoryEvent.Step, index: LogIndex? = nil) {
+  package mutating func end(_ client: ClientID, _ step: HistoryEvent.Step, index: LogIndex? = nil) {
     guard var event = open.removeValue(forKey: client) else { return }
     event.step = step
     event.index = index
@@ -41,7 +41,7 @@ public struct HistoryRecorder: Sendable {
   }
 
   /// The operations that no order explains; nil if the history is linearizable.
-  public func complaint(
+  package func complaint(
     models: (HistoryKey) -> (any SequentialModel)? = { _ in nil }
   ) -> Complaint? {
     var checker = LinearizabilityChecker()

@@ -1,24 +1,24 @@
-public import AionLog
+package import AionLog
 import AionModel
 
 /// A directory of a `SimulatedDisk`.
-public struct SimulatedDirectory: LogDirectory {
+package struct SimulatedDirectory: LogDirectory {
   let disk: SimulatedDisk
-  public let path: String
+  package let path: String
 
   /// The mark of the disk; for a file, combined with the file's number.
-  public func mark(of name: String) -> DirectoryMark? {
+  package func mark(of name: String) -> DirectoryMark? {
     disk.contents.mark(of: name, in: path, on: disk.mark)
   }
 
   /// The names of its files and directories, sorted.
-  public func names() throws(FileError) -> [String] {
+  package func names() throws(FileError) -> [String] {
     try disk.begin(.list, path)
     return disk.contents.names(in: path)
   }
 
   /// Opens or creates a directory in this one. A new one is durable at once.
-  public func directory(
+  package func directory(
     _ name: String, creating: Bool
   ) throws(FileError) -> SimulatedDirectory {
     let inner = child(name)
@@ -28,7 +28,7 @@ public struct SimulatedDirectory: LogDirectory {
   }
 
   /// Creates a file. A crash removes it unless this directory is synced before.
-  public func create(_ name: String) throws(FileError) -> SimulatedFile {
+  package func create(_ name: String) throws(FileError) -> SimulatedFile {
     try disk.begin(.create, child(name))
     guard disk.room > 0 || disk.names(in: path)[name] != nil else {
       disk.tally.refusedForRoom += 1
@@ -39,7 +39,7 @@ public struct SimulatedDirectory: LogDirectory {
   }
 
   /// Opens a file.
-  public func open(
+  package func open(
     _ name: String, for access: FileAccess
   ) throws(FileError) -> SimulatedFile {
     try disk.begin(.open, child(name))
@@ -47,19 +47,19 @@ public struct SimulatedDirectory: LogDirectory {
   }
 
   /// Renames a file, and replaces a file that already has the new name.
-  public func rename(_ name: String, to newName: String) throws(FileError) {
+  package func rename(_ name: String, to newName: String) throws(FileError) {
     try disk.begin(.rename, child(name))
     try disk.contents.rename(name, to: newName, in: path, at: disk.time.onDisk)
   }
 
   /// Removes a name. Open files stay readable.
-  public func remove(_ name: String) throws(FileError) {
+  package func remove(_ name: String) throws(FileError) {
     try disk.begin(.remove, child(name))
     try disk.contents.remove(name, in: path, at: disk.time.onDisk)
   }
 
   /// Makes the names durable.
-  public func sync() throws(FileError) {
+  package func sync() throws(FileError) {
     do throws(FileError) { try disk.beginSync(path) } catch {
       disk.contents.directories[path]?.forgetSome(&disk.generator)
       throw error
@@ -71,7 +71,7 @@ public struct SimulatedDirectory: LogDirectory {
   }
 
   /// Takes the lock. A crash releases it.
-  public func lock(_ name: String) throws(FileError) -> SimulatedLock {
+  package func lock(_ name: String) throws(FileError) -> SimulatedLock {
     try SimulatedLock(disk, child(name))
   }
 
@@ -79,7 +79,7 @@ public struct SimulatedDirectory: LogDirectory {
 }
 
 /// The lock of a simulated directory, while it exists.
-public final class SimulatedLock: Sendable {
+package final class SimulatedLock: Sendable {
   private let disk: SimulatedDisk
   private let place: String
   /// Tells this lock from one that was taken after a crash, which it must not release.

@@ -8,9 +8,9 @@ import AionModel
 ///
 /// `LogDirectory` requires `Sendable` for its other users.
 /// It is unchecked here, because one thread uses a world.
-public final class SimulatedDisk: @unchecked Sendable {
+package final class SimulatedDisk: @unchecked Sendable {
   /// The time on this disk. Every operation advances it.
-  public private(set) var time = Moment.start
+  package private(set) var time = Moment.start
   /// When the current call began. A crash cannot come earlier.
   private(set) var present = Moment.start
   package var speed: DiskSpeed
@@ -24,7 +24,7 @@ public final class SimulatedDisk: @unchecked Sendable {
   var generator: SplitMix64
   var contents = DiskContents()
 
-  public init(seed: UInt64, speed: DiskSpeed = DiskSpeed()) {
+  package init(seed: UInt64, speed: DiskSpeed = DiskSpeed()) {
     generator = SplitMix64(seed: seed)
     self.speed = speed
   }
@@ -36,7 +36,7 @@ public final class SimulatedDisk: @unchecked Sendable {
   }
 
   /// The root directory.
-  public var root: SimulatedDirectory { SimulatedDirectory(disk: self, path: "/") }
+  package var root: SimulatedDirectory { SimulatedDirectory(disk: self, path: "/") }
 
   func names(in path: String) -> [String: FileContents] { contents.files(in: path) }
 
@@ -59,24 +59,24 @@ public final class SimulatedDisk: @unchecked Sendable {
 }
 
 /// How long operations take.
-public struct DiskSpeed: Hashable, Sendable {
+package struct DiskSpeed: Hashable, Sendable {
   /// A read, a write, or a change of a name.
-  public var operation = Span.microseconds(5)
+  package var operation = Span.microseconds(5)
   /// A sync of a file or a directory.
-  public var sync = Span.microseconds(200)
+  package var sync = Span.microseconds(200)
   /// The factor by which everything is slower for now.
-  public var slowness = 1
+  package var slowness = 1
 
-  public init() {}
+  package init() {}
 }
 
 /// How often operations fail with an input/output error.
-public struct DiskFaults: Hashable, Sendable {
-  public var read = Odds.never
-  public var write = Odds.never
-  public var sync = Odds.never
+package struct DiskFaults: Hashable, Sendable {
+  package var read = Odds.never
+  package var write = Odds.never
+  package var sync = Odds.never
 
-  public init() {}
+  package init() {}
 }
 
 /// Counts the operations and failures of a disk.

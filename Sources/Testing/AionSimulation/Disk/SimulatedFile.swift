@@ -1,11 +1,11 @@
-public import AionLog
-public import AionModel
+package import AionLog
+package import AionModel
 
 /// An open file of a `SimulatedDisk`.
-public final class SimulatedFile: LogFile {
+package final class SimulatedFile: LogFile {
   private let disk: SimulatedDisk
   let contents: FileContents
-  public let path: String
+  package let path: String
 
   init(_ contents: FileContents, path: String, on disk: SimulatedDisk) {
     self.disk = disk
@@ -14,7 +14,7 @@ public final class SimulatedFile: LogFile {
   }
 
   /// Reads what programs see, synced or not.
-  public func read(
+  package func read(
     into buffer: UnsafeMutableRawBufferPointer, at offset: ByteCount
   ) throws(FileError) -> ByteCount {
     try disk.begin(.read, path)
@@ -22,7 +22,7 @@ public final class SimulatedFile: LogFile {
   }
 
   /// Writes bytes; fewer than requested if the disk becomes full.
-  public func write(
+  package func write(
     _ bytes: UnsafeRawBufferPointer, at offset: ByteCount
   ) throws(FileError) -> ByteCount {
     try disk.begin(.write, path)
@@ -37,7 +37,7 @@ public final class SimulatedFile: LogFile {
   }
 
   /// Makes the bytes durable, once the sync has taken its time.
-  public func sync() throws(FileError) {
+  package func sync() throws(FileError) {
     do throws(FileError) { try disk.beginSync(path) } catch {
       // The system may drop any change that it could not write, and does not try again.
       contents.forgetSome(&disk.generator)
@@ -49,11 +49,11 @@ public final class SimulatedFile: LogFile {
   }
 
   /// Shortens the file, or extends it with zeros.
-  public func truncate(to size: ByteCount) throws(FileError) {
+  package func truncate(to size: ByteCount) throws(FileError) {
     try disk.begin(.truncate, path)
     contents.perform(.truncate(to: size.bytes), at: disk.time.onDisk)
   }
 
   /// The size that programs see.
-  public func size() throws(FileError) -> ByteCount { ByteCount(contents.bytes.count) }
+  package func size() throws(FileError) -> ByteCount { ByteCount(contents.bytes.count) }
 }

@@ -1,6 +1,6 @@
 import AionLog
 import AionModel
-public import AionNode
+package import AionNode
 import AionRaft
 
 /// Everything that decides a run.
@@ -18,7 +18,7 @@ public struct Scenario: Hashable, Sendable {
   /// The length of a tick on a correct clock.
   public var tick: Span
   /// The options of every member.
-  public var options: NodeOptions
+  package var options: NodeOptions
   /// The mean time that a client waits between two operations.
   public var thinkTime: Span
   /// Whether operators maintain the group: members start with several releases and are upgraded,

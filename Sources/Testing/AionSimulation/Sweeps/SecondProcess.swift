@@ -72,7 +72,7 @@ enum SecondProcess {
 
 /// CSecondProcess calls it in the second process.
 @_cdecl("aion_answer_first_process")
-public func _answerFirstProcess(_ question: UnsafePointer<CChar>) {
+package func _answerFirstProcess(_ question: UnsafePointer<CChar>) {
   let lines = String(cString: question).split(separator: "\n", omittingEmptySubsequences: false)
   guard let machine = _typeByName(String(lines[0])) as? any StateMachine.Type else { return }
   let writes = lines.dropFirst().map { line in

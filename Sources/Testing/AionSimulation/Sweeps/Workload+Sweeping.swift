@@ -5,7 +5,7 @@ public struct SweepReport: Sendable, CustomStringConvertible {
   /// The runs that have violated a property.
   public fileprivate(set) var failures: [RunReport] = []
   /// How often each fault and each rare case occurred.
-  public fileprivate(set) var coverage = CoverageMarks()
+  package fileprivate(set) var coverage = CoverageMarks()
 
   /// Whether every property held in every run.
   public var hasPassed: Bool { failures.isEmpty }

@@ -1,16 +1,16 @@
 public import AionModel
 
 /// How often something happens, in a million times.
-public struct Odds: Hashable, Sendable {
-  public var perMillion: Int
+package struct Odds: Hashable, Sendable {
+  package var perMillion: Int
 
-  public init(perMillion: Int) { self.perMillion = perMillion }
+  package init(perMillion: Int) { self.perMillion = perMillion }
 
-  public static let never = Odds(perMillion: 0)
-  public static let always = Odds(perMillion: 1_000_000)
+  package static let never = Odds(perMillion: 0)
+  package static let always = Odds(perMillion: 1_000_000)
 
   /// How often something happens, in a hundred times.
-  public static func percent(_ count: Int) -> Odds { Odds(perMillion: count * 10_000) }
+  package static func percent(_ count: Int) -> Odds { Odds(perMillion: count * 10_000) }
 }
 
 /// Draws values from a generator.
@@ -19,7 +19,7 @@ extension SplitMix64 {
   public mutating func below(_ bound: Int) -> Int { Int(next() % UInt64(bound)) }
 
   /// Draws whether something with these odds happens.
-  public mutating func happens(_ odds: Odds) -> Bool { below(1_000_000) < odds.perMillion }
+  package mutating func happens(_ odds: Odds) -> Bool { below(1_000_000) < odds.perMillion }
 
   /// Draws a number from a range.
   public mutating func number(in range: ClosedRange<Int>) -> Int {

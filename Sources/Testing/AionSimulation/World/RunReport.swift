@@ -22,7 +22,7 @@ public struct RunReport: Hashable, Sendable {
   /// The number of messages that members sent.
   public var envelopes: Int
   /// How often each fault and each rare case occurred.
-  public var coverage: CoverageMarks
+  package var coverage: CoverageMarks
 
   /// Whether every property held.
   public var hasPassed: Bool { violation == nil }

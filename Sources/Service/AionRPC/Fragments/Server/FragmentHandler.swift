@@ -20,7 +20,7 @@ public struct Fragment: Sendable {
   /// When it will be cancelled; nil: never.
   public var deadline: ContinuousClock.Instant?
   /// The client that sent the request.
-  public var caller: ClientIdentity
+  package var caller: ClientIdentity
   /// The catalog that the plan was checked against.
   public var catalog: ClusterSnapshot
 }

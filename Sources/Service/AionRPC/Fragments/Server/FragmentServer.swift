@@ -68,7 +68,7 @@ public final class FragmentServer: Sendable {
   /// The current work, and counts since the server was started.
   public var activity: Activity { service.activity }
   /// Counts of connections and requests.
-  public var meters: TransportMeters { listener.meters }
+  package var meters: TransportMeters { listener.meters }
 
   private let listener: Listener
   private let service: FragmentService

@@ -1,15 +1,15 @@
-public import AionCatalog
+package import AionCatalog
 import AionHistory
 import AionLog
-public import AionModel
-public import AionNode
+package import AionModel
+package import AionNode
 
 /// Clients of the control plane, with few databases, roles, nodes, shards and transactions.
-public struct CatalogWorkload: Workload {
+package struct CatalogWorkload: Workload {
   /// The catalog.
-  public typealias Machine = ClusterState
+  package typealias Machine = ClusterState
 
-  public static var name: String { "catalog" }
+  package static var name: String { "catalog" }
 
   private var commands: CatalogCommands
   /// The highest versions that any client has seen, with their log index.
@@ -28,7 +28,7 @@ public struct CatalogWorkload: Workload {
     var perhaps: UInt64 = 0
   }
 
-  public init(seed: UInt64) {
+  package init(seed: UInt64) {
     commands = CatalogCommands(seed: seed)
     var generator = SplitMix64(seed: ~seed)
     maintenance = CatalogMaintenance(&generator)
@@ -36,7 +36,7 @@ public struct CatalogWorkload: Workload {
 
   private static var maintainer: ClientID { 1 }
 
-  public mutating func next(
+  package mutating func next(
     for client: ClientID, at now: WallTime, _ generator: inout SplitMix64
   ) -> Request<CommandBatch, CatalogQuery> {
     if generator.below(3) == 0 {
@@ -80,7 +80,7 @@ public struct CatalogWorkload: Workload {
     }
   }
 
-  public func answer(_ query: CatalogQuery, from view: ClusterSnapshot) -> CatalogAnswer {
+  package func answer(_ query: CatalogQuery, from view: ClusterSnapshot) -> CatalogAnswer {
     let value: CatalogAnswer.Value =
       switch query {
       case .database(let id): .database(view.database(id))
@@ -93,7 +93,7 @@ public struct CatalogWorkload: Workload {
     return CatalogAnswer(versions: CatalogVersions(view), value: value)
   }
 
-  public mutating func note(
+  package mutating func note(
     _ operation: Operation<CommandBatch, CatalogQuery>,
     _ ending: Ending<Applied, CatalogAnswer>
   ) -> Complaint? {
@@ -131,14 +131,14 @@ public struct CatalogWorkload: Workload {
     }
   }
 
-  public mutating func note(
+  package mutating func note(
     _ batch: CommandBatch, at index: LogIndex, _ result: Result<Applied, ClusterError>
   ) -> Complaint? {
     if case .success(let applied) = result { commands.note(batch, applied) }
     return batch.stamp.flatMap { sessions.note(result, of: $0, at: index) }
   }
 
-  public func raising(to level: FeatureLevel) -> Submission<CommandBatch>? {
+  package func raising(to level: FeatureLevel) -> Submission<CommandBatch>? {
     Submission(CommandBatch(.raiseFeatureLevel(to: level)))
   }
 
@@ -186,7 +186,7 @@ public struct CatalogWorkload: Workload {
     return nil
   }
 
-  public func complaint(about view: ClusterSnapshot) -> String? {
+  package func complaint(about view: ClusterSnapshot) -> String? {
     let versions = CatalogVersions(view)
     guard max(versions.catalog.index, versions.placement.index) <= view.applied else {
       return "\(versions) are newer than index \(view.applied)"
@@ -223,7 +223,7 @@ public struct CatalogWorkload: Workload {
     return nil
   }
 
-  public mutating func finalComplaint(about view: ClusterSnapshot) -> Complaint? {
+  package mutating func finalComplaint(about view: ClusterSnapshot) -> Complaint? {
     let most = begun.certainly + begun.perhaps
     guard (begun.certainly...most).contains(view.lastTxnID.rawValue) else {
       return Complaint(
@@ -236,7 +236,7 @@ public struct CatalogWorkload: Workload {
 }
 
 /// A client's query of the catalog.
-public enum CatalogQuery: Hashable, Sendable {
+package enum CatalogQuery: Hashable, Sendable {
   case database(DatabaseID)
   case role(String)
   case node(NodeID)
@@ -247,13 +247,13 @@ public enum CatalogQuery: Hashable, Sendable {
 }
 
 /// The answer to a query, with the versions at which it holds.
-public struct CatalogAnswer: Sendable {
+package struct CatalogAnswer: Sendable {
   /// The versions of the state that gave the answer.
-  public var versions: CatalogVersions
-  public var value: Value
+  package var versions: CatalogVersions
+  package var value: Value
 
   /// The object that was asked for, if it exists.
-  public enum Value: Sendable {
+  package enum Value: Sendable {
     case database(DatabaseDescriptor?)
     case role(ClusterRoleDescriptor?)
     case node(NodeDescriptor?)
@@ -264,11 +264,11 @@ public struct CatalogAnswer: Sendable {
 }
 
 /// The versions of the catalog as of one index.
-public struct CatalogVersions: Hashable, Sendable, CustomStringConvertible {
+package struct CatalogVersions: Hashable, Sendable, CustomStringConvertible {
   /// The log index of the state.
-  public var index = LogIndex.zero
-  public var catalog = CatalogVersion.zero
-  public var placement = PlacementEpoch.zero
+  package var index = LogIndex.zero
+  package var catalog = CatalogVersion.zero
+  package var placement = PlacementEpoch.zero
 
   init() {}
 
@@ -284,7 +284,7 @@ public struct CatalogVersions: Hashable, Sendable, CustomStringConvertible {
     placement = applied.placementEpoch
   }
 
-  public var description: String {
+  package var description: String {
     "catalog version \(catalog) and placement epoch \(placement) at index \(index)"
   }
 }

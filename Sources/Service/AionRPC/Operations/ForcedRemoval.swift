@@ -1,18 +1,8 @@
-package import AionCatalog
+import AionCatalog
 package import AionModel
 package import AionWire
 
-/// A service that is a member of a Raft group.
-package protocol MemberService: Sendable {
-  /// Removes a member although no live majority may stay.
-  func forceRemoval(of replica: ReplicaID) async throws(ClusterError)
-
-  /// How current the member's state is; nil while it starts or ends.
-  var contact: MemberContact? { get }
-}
-
-/// `Management.remove` with the field `force` (Docs/schema/aion/v1/operation.proto). Earlier
-/// releases skip that field, and check no removal.
+/// `Management.remove` with the field `force` (Docs/schema/aion/v1/operation.proto).
 package struct ForcedRemoval: Hashable, Sendable, GroupRequest {
   package var replica: ReplicaID
 
