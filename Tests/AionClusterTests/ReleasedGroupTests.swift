@@ -36,6 +36,17 @@ struct ReleasedGroupTests {
     await group.closeAll()
   }
 
+  @Test("With one member dead, the group reaches the floor at its first write", arguments: releases)
+  func floor(of release: String) async throws {
+    let group = try await ReplicaGroup.moved(
+      from: ["a", "b"].map { "\(fixture(of: release))/\($0)" })
+    try await group.write(1)
+    let leader = await group.leader()
+    try await confirmRead(on: leader)
+    #expect(leader.snapshot().featureLevel == .floor)
+    await group.closeAll()
+  }
+
   @Test("The backup has the recorded digest, is restored, and takes a write", arguments: releases)
   func backup(of release: String) async throws {
     let file = fixture(of: release) + "/backup"
@@ -45,7 +56,9 @@ struct ReleasedGroupTests {
     let plane = try await folder.open()
     #expect(plane.snapshot().database(named: "shop3")?.owner == "anna")
     #expect(plane.snapshot().nodes().map(\.id) == ["node2", "node3"])
+    #expect(try plane.snapshot().featureLevel == CatalogBackup(path: file).snapshot.featureLevel)
     try await plane.upsertRole(ClusterRoleDescriptor(name: "ben"))
+    #expect(plane.snapshot().featureLevel == .floor)
     await plane.close()
   }
 

@@ -1,25 +1,23 @@
 import Testing
 
-@Suite("The HTTP interface of each release")
+@Suite("The HTTP interface of the previous release")
 struct ReleasedInterfaceTests {
   private let today: OpenAPIFile
 
   init() throws { today = try OpenAPIFile() }
 
-  @Test(
-    "Every route, parameter, member and type is still there, and no request needs more",
-    arguments: [("0.3.0", 59), ("0.4.0", 73), ("0.5.0", 73), ("0.6.0", 77), ("0.7.0", 82)])
-  func kept(release: String, operations: Int) throws {
-    let released = try OpenAPIFile("fixtures/releases/\(release)/openapi.json")
-    #expect(released.operations.count == operations)
+  @Test("Every route, parameter, member and type is still there, and no request needs more")
+  func kept() throws {
+    let released = try OpenAPIFile("fixtures/releases/0.7.0/openapi.json")
+    #expect(released.operations.count == 82)
     #expect(Comparison(old: released, new: today).losses == [])
   }
 
   @Test("The comparison finds what the older file lacks")
   func finds() throws {
-    let released = try OpenAPIFile("fixtures/releases/0.3.0/openapi.json")
+    let released = try OpenAPIFile("fixtures/releases/0.7.0/openapi.json")
     let losses = Comparison(old: today, new: released).losses
-    #expect(losses.contains { $0.hasPrefix("createTable") && $0.hasSuffix("warnings is gone") })
+    #expect(losses.contains { $0.hasSuffix("kept is gone") })
   }
 }
 

@@ -10,8 +10,8 @@ struct AdmissionTests {
   private let key = HostedCluster.key
 
   /// The shard moves to d. Then all stop, and the member starts on a directory from before that.
-  private func rolledBack(level: FeatureLevel = .newest) throws -> HostedCluster {
-    let cluster = try HostedCluster(level: level)
+  private func rolledBack() throws -> HostedCluster {
+    let cluster = try HostedCluster()
     let old = cluster.state
     cluster.write(20, to: key, on: "a")
     try cluster.place(on: "d")
@@ -70,17 +70,6 @@ struct AdmissionTests {
     #expect(cluster.served() != nil)
   }
 
-  @Test("Without timelines no host could show a fork after a skip, so it is confirmed")
-  func skipAtLevel3() throws {
-    let cluster = try HostedCluster(level: 3)
-    cluster.changeLeader(restoring: try skipping(cluster.state))
-    try cluster.pass(.seconds(2))
-    #expect(cluster.state.awaitsConfirmation)
-    _ = try cluster.ask(.confirmRestore(force: false, by: nil))
-    try cluster.pass(.seconds(12))
-    #expect(cluster.served() != nil)
-  }
-
   @Test("A witness from before a restore shows the next fork too, even if it is marked down")
   func secondFork() throws {
     let cluster = try rolledBack()
@@ -93,17 +82,6 @@ struct AdmissionTests {
     try cluster.start("b")
     #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
     #expect(cluster.state.forkWitnesses == ["b"])
-  }
-
-  @Test("Without timelines, the real holder shows the fork before it is told to delete")
-  func forkAtLevel3() throws {
-    let cluster = try rolledBack(level: 3)
-    for node in ["a", "b", "c"] as [NodeID] { try cluster.start(node) }
-    try cluster.pass(.seconds(6))
-    try cluster.start("d")
-    #expect(throws: Refusals.behindHosts(())) { try cluster.pass(.seconds(1)) }
-    #expect(cluster.state.cluster.isBehindHosts)
-    #expect(cluster.copies["d"]?[key]?.offset ?? 0 > 20)
   }
 
   @Test(
@@ -216,23 +194,14 @@ struct AdmissionTests {
     #expect(cluster.state.hostedShard(key)?.lostVoters == [])
   }
 
-  @Test("Timelines and stamps survive a snapshot, and cost a cache of release 0.4.0 nothing")
+  @Test("Timelines and stamps survive a snapshot")
   func records() throws {
     let cluster = try HostedCluster()
-    var cache = ClusterState(cluster.state.readable(at: 3))
-    var deliveries: [Change.Delivery] = []
-    cluster.onEntry = { [unowned cluster] batch in
-      let index = cluster.state.applied
-      let change = Change(at: index, batch: batch, outcome: .failure(.closed))
-      deliveries.append(change.delivery(knowing: 3, in: cluster.state))
-      if deliveries.last == .change { cache.apply(batch, at: index) }
-    }
     cluster.changeLeader()
     try cluster.pass(.seconds(1))
     cluster.hosts["d"] = nil
     try cluster.pass(.seconds(6))
-    #expect(deliveries == [.nothing, .change, .nothing])
-    #expect(cache.snapshot.digest == cluster.state.readable(at: 3).digest)
+    #expect(cluster.state.diskRecords.count > 0)
     var decoder = SnapshotDecoder()
     try decoder.read(cluster.state.encoded())
     let decoded = try decoder.finish(appliedThrough: cluster.state.applied)

@@ -179,35 +179,6 @@ struct AdoptionTests {
   }
 
   @Test(
-    "Below level 3, a copy that is still to be derived is either found or never created",
-    arguments: [false, true])
-  func lateCopy(onFormerHosts: Bool) throws {
-    let cluster = try HostedCluster(level: 2)
-    let sibling = ShardKey(table: key.table, shard: 1)
-    let backup = try cluster.state.refounded(
-      at: WallTime.epoch.later(by: .seconds(1_800_000_000)), savedAt: nil)
-    if onFormerHosts {
-      for node in cluster.hosts.keys { cluster.hosts[node]?.keepsItsListTrue = false }
-      cluster.onRequest = { $0.inventory = nil }
-    }
-    // A new copy waits until the inventory has it.
-    cluster.full = ["a", "b", "c"]
-    try cluster.apply(.changeShard(key, to: .split(at: nil)))
-    for _ in 0..<100 where cluster.state.shard(sibling) == nil {
-      try cluster.pass(.milliseconds(20))
-    }
-    try #require(cluster.hosts["a"]?.leaseEpoch(of: sibling, at: cluster.now) != nil)
-    cluster.changeLeader(restoring: backup)
-    try cluster.pass(.seconds(1))
-    cluster.full = []
-    try cluster.pass(.seconds(1))
-    #expect((cluster.copies["a"]?[sibling] != nil) == onFormerHosts)
-    _ = try cluster.ask(.confirmRestore(force: false, by: nil))
-    try cluster.pass(.seconds(7))
-    #expect(cluster.served() != nil && (cluster.served(sibling) != nil) == onFormerHosts)
-  }
-
-  @Test(
     "A host of 0.3.0 keeps a copy that it has created after its list",
     arguments: [false, true])
   func unlistedCopy(isListedInTheEnd: Bool) throws {

@@ -13,7 +13,7 @@ struct LeadershipTranscriptTests {
   @Test("Each transcript prints what it expects", arguments: try files())
   func replays(file: URL) throws {
     var transcript = try Transcript(parsing: String(contentsOf: file, encoding: .utf8))
-    let player = try TranscriptPlayer(level: file.path.hasSuffix("at_level_2.txt") ? 2 : .newest)
+    let player = try TranscriptPlayer()
     for case (let place, .block(var block)) in transcript.parts.enumerated() {
       let printed = try player.run(block.command)
       guard printed != block.expected else { continue }

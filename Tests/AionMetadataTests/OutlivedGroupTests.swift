@@ -11,7 +11,7 @@ struct OutlivedGroupTests {
 
   @Test(
     "Its write is applied, and never answered with another client's outcome",
-    arguments: clients, [Loss.bootstrap, .bootstrapBelowLevel6, .putBack, .skip])
+    arguments: clients, [Loss.bootstrap, .putBack, .skip])
   func write(on kind: PlaneKind, after loss: Loss) async throws {
     try await OutlivedGroup.run(kind, loss) { group, plane in
       try await plane.put(0, at: "old", in: numbers)
@@ -30,7 +30,7 @@ struct OutlivedGroupTests {
 
   @Test(
     "A stream ends, and an observer gets the new values, although the new log is longer",
-    arguments: clients, [Loss.bootstrap, .bootstrapBelowLevel6])
+    arguments: clients, [Loss.bootstrap])
   func watch(on kind: PlaneKind, after loss: Loss) async throws {
     try await OutlivedGroup.run(kind, loss) { group, plane in
       let index = try await plane.put(0, at: "old", in: numbers)
@@ -123,7 +123,7 @@ struct OutlivedGroupTests {
     "An open transaction writes nothing into the new group, and the next one works",
     arguments: clients, ["read", "commit", "session"])
   func transaction(on kind: PlaneKind, goingOnWith step: String) async throws {
-    try await OutlivedGroup.run(kind, .bootstrapBelowLevel6) { group, plane in
+    try await OutlivedGroup.run(kind, .bootstrap) { group, plane in
       for number in 1...20 { try await plane.put(number, at: "old", in: numbers) }
       await #expect(throws: ClusterError.leftEra) {
         try await plane.atomically { edit in
@@ -180,7 +180,7 @@ struct OutlivedGroupTests {
 }
 
 enum Loss {
-  case nothing, bootstrap, bootstrapBelowLevel6
+  case nothing, bootstrap
   /// A copy that the member does not notice, as with a snapshot of its disk.
   case putBack
   /// A copy that it notices.
@@ -248,13 +248,9 @@ private final class OutlivedGroup: Sendable {
   private func start() async throws {
     let founders = [FoundingMember(name: "a", address: address)]
     let started = try await members.start("a", at: address, .founding(founders)) {
-      if loss == .bootstrapBelowLevel6 { $0.upgrade = .manual }
       $0.isMoved = loss == .putBack
     }
     running.withLock { $0 = [started] }
-    let level: FeatureLevel = loss == .bootstrapBelowLevel6 ? 5 : .newest
-    _ = try await keepLooking(for: "level \(level)") {
-      try? await started.member.propose(.raiseFeatureLevel(to: level))
-    }
+    try await started.untilReady()
   }
 }

@@ -23,16 +23,10 @@ struct ElectorWireTests {
     return try #require(answer)
   }
 
-  @Test("An answer is read as it was written, and from the lines of release 0.3.0")
+  @Test("An answer is read as it was written")
   func answers() throws {
-    let typed = RestoreRequest.pages(of: (Self.comparison, []))
-    #expect(try read(RestoreRequest.self, typed).comparison == Self.comparison)
-    let lines = ViewRequest.lines(of: ConsoleView(status: 404, html: "<p>"))
-    let released = [ForecastPage(notes: lines).encoded()]
-    #expect(AskedForLines<ViewRequest>.pages(of: lines) == released)
-    #expect(try read(ViewRequest.self, released).status == 404)
-    #expect(try read(RestoreRequest.self, released).lines == lines)
-    #expect(try read(FailOverRequest.self, released) == .takenForSurvey)
+    let typed = RestoreRequest.pages(of: Self.comparison)
+    #expect(try read(RestoreRequest.self, typed) == Self.comparison)
   }
 
   @Test("The pages of a repeated request replace those of its first attempt")
@@ -50,9 +44,8 @@ struct ElectorWireTests {
     let changing: [ClientRole] = [
       .writer, .admin, .reader, .admin, .admin, .reader, .reader, .admin,
     ]
-    #expect(requests.map { $0.neededRole } == changing + [.reader, .reader, .reader])
+    #expect(requests.map { $0.neededRole } == changing + [.reader, .reader])
     #expect(requests.flatMap { $0.nodes } == ["a", "b"])
-    #expect(AskedForLines(RestoreRequest.confirm(force: true)).neededRole == .admin)
   }
 
   @Test("Progress, an opening copy and the age of a problem cross the wire")
@@ -70,9 +63,7 @@ struct ElectorWireTests {
 
   @Test("A request is found by its number, also behind a field of a later release")
   func numbers() {
-    let released: [UInt8] = [15 << 3 | 2, 0]
     let later: [UInt8] = [0xF8, 0x01, 7]
-    #expect(Request(released, timeout: .zero).further is AskedForLines<RestoreRequest>)
     #expect(
       Request(later + RestoreRequest.survey.encoded(), timeout: .zero).further as? RestoreRequest
         == .survey)

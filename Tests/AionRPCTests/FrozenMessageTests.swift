@@ -15,12 +15,12 @@ struct FrozenMessageTests {
 
   init() throws { ttl = try #require(TimeToLive(.seconds(4))) }
 
-  @Test("A host's requests are those of release 0.5.0")
+  @Test("A host's requests are those of release 0.7.0")
   func hostRequests() throws {
     try check(HostSamples.requests(ttl: ttl), as: "Operation", in: "host-requests")
   }
 
-  @Test("The answers to a host are those of release 0.5.0")
+  @Test("The answers to a host are those of release 0.7.0")
   func hostAnswers() throws {
     let answers = HostSamples.answers
     let frozen = try check(bytes: answers.flatMap(\.pages), as: "HostPage", in: "host-answers")
@@ -31,7 +31,7 @@ struct FrozenMessageTests {
     }
   }
 
-  @Test("The requests to the elector are those of release 0.5.0")
+  @Test("The requests to the elector are those of release 0.7.0")
   func electorRequests() throws {
     let samples = HostSamples.electorRequests(ttl: ttl)
     let frozen = try check(
@@ -41,14 +41,14 @@ struct FrozenMessageTests {
     }
   }
 
-  @Test("The elector's answers are those of release 0.5.0")
+  @Test("The elector's answers are those of release 0.7.0")
   func electorAnswers() throws {
     let pages = HostSamples.electorAnswers
     let frozen = try check(bytes: pages.map(\.written), as: "ElectorAnswer", in: "elector-answers")
     #expect(pages.map(\.again) == frozen)
   }
 
-  @Test("The requests that came with release 0.6.0 are as they were")
+  @Test("The checked reads, watches and reviews are those of release 0.7.0")
   func laterRequests() throws {
     let key = MetadataKey(database: 2, bytes: [3])
     var read = CheckedRead()
@@ -66,10 +66,10 @@ struct FrozenMessageTests {
       ReviewRequest(of: read.steps).encoded(), MemberFactsRequest().encoded(),
       StrayNote(of: "b").encoded(),
     ]
-    _ = try check(bytes: samples, as: "Operation", in: "requests", of: "0.6.0")
+    _ = try check(bytes: samples, as: "Operation", in: "checked-reads")
   }
 
-  @Test("The queries that came with release 0.7.0 are as they were")
+  @Test("The queries of ranges are those of release 0.7.0")
   func rangeQueries() throws {
     let range = MetadataRange(in: 2, from: [3], before: [4])
     var listing = RangeQuery(range, isReversed: true, limit: 5, omitsValues: true)
@@ -85,7 +85,7 @@ struct FrozenMessageTests {
       QueryRequest(read, .linearizable), QueryRequest(listing, .local(atLeast: 11)),
       QueryRequest(CountQuery(of: range), .linearizable), QueryRequest(usage, .linearizable),
     ]
-    _ = try check(bytes: samples.map { $0.encoded() }, as: "Operation", in: "requests", of: "0.7.0")
+    _ = try check(bytes: samples.map { $0.encoded() }, as: "Operation", in: "requests")
   }
 
   private func check<Message: WireMessage & Equatable>(
@@ -97,7 +97,7 @@ struct FrozenMessageTests {
 
   /// - Returns: The frozen bytes of each sample.
   private func check(
-    bytes samples: [[UInt8]], as message: String, in fixture: String, of release: String = "0.5.0"
+    bytes samples: [[UInt8]], as message: String, in fixture: String
   ) throws -> [[UInt8]] {
     let paragraphs = try samples.map { bytes -> String in
       let text = try Protoc.decode(bytes, as: message, in: "operation")
@@ -105,7 +105,7 @@ struct FrozenMessageTests {
       #expect(try Protoc.encode(text, as: message, in: "operation").sorted() == bytes.sorted())
       return Data(bytes).base64EncodedString() + "\n" + text
     }
-    let file = Checkout.file("fixtures/releases/\(release)/messages/\(fixture).txt")
+    let file = Checkout.file("fixtures/releases/0.7.0/messages/\(fixture).txt")
     let separator = "---\n"
     if ProcessInfo.processInfo.environment["AION_REWRITE"] != nil {
       let text = paragraphs.joined(separator: separator)

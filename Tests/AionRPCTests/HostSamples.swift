@@ -104,7 +104,7 @@ enum HostSamples {
       RestoreRequest.survey, RestoreRequest.confirm(force: false),
       RestoreRequest.confirm(force: true), ViewRequest("/nodes"),
       OrphanRequest(of: nil, purge: false), OrphanRequest(of: key.table, purge: true),
-      SpaceRequest(), RiskRequest(of: [.raiseFeatureLevel(to: 4)]), BackupNote(),
+      SpaceRequest(), BackupNote(),
     ]
   }
 
@@ -123,9 +123,6 @@ enum HostSamples {
     report.disks = ["a": space]
     report.nodes = ["a": ByteCount(70)]
     report.tables = [key.table: ByteCount(71)]
-    var risks = Review()
-    risks.findings = [Review.Finding(.risk, "warning")]
-    risks.endangered = [key]
     let findings: [RestoreComparison.Finding] = [
       .missingNode("a"), .unknownShard(key), .split(key, at: [109]), .notHeld(other),
       .changed(key, now: .init(["a"], at: 72), inBackup: .init(["b"], at: 73)),
@@ -139,10 +136,9 @@ enum HostSamples {
       RestoreComparison(.unconfirmed, findings: findings, omitted: 77),
       RestoreComparison(.notRestored), RestoreComparison(.confirmed),
     ]
-    return comparisons.map { page(RestoreRequest.self, ($0, [])) } + [
+    return comparisons.map { page(RestoreRequest.self, $0) } + [
       page(ViewRequest.self, ConsoleView(status: 404, html: "<p>")),
       page(OrphanRequest.self, ([Orphan(copy, on: "a")], 78)), page(SpaceRequest.self, report),
-      page(RiskRequest.self, risks), page(AskedForLines<RestoreRequest>.self, ["one", "two"]),
     ]
   }
 

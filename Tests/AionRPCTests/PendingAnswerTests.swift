@@ -130,7 +130,12 @@ struct PendingAnswerTests {
       return true
     }
 
-    func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage { throw .closed }
+    let contact: MemberContact? = nil
+    let pins = PinnedStates()
+    let asLeader: (any LeaderService)? = nil
+
+    func watch(_: Interest, from: LogIndex) throws(ClusterError) -> ChangeWatch { throw .closed }
+    func forceRemoval(of replica: ReplicaID) throws(ClusterError) { throw .closed }
 
     func status() async -> ServiceStatus {
       let peer = PeerIdentity(replica: 1, name: "node-1", address: "")

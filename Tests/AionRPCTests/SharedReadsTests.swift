@@ -29,7 +29,13 @@ struct SharedReadsTests {
 
     func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied { throw .closed }
     func snapshot(_: Freshness) async throws(ClusterError) -> ClusterSnapshot { throw .closed }
-    func changes(from index: LogIndex) async throws(ClusterError) -> ChangePage { throw .closed }
+
+    let contact: MemberContact? = nil
+    let pins = PinnedStates()
+    let asLeader: (any LeaderService)? = nil
+
+    func watch(_: Interest, from: LogIndex) throws(ClusterError) -> ChangeWatch { throw .closed }
+    func forceRemoval(of replica: ReplicaID) throws(ClusterError) { throw .closed }
     func manage(_: Management) async throws(ClusterError) -> ServiceStatus { throw .closed }
     func heartbeat(_: Heartbeat) async throws(ClusterError) -> HeartbeatAnswer { throw .closed }
 

@@ -12,6 +12,14 @@ import Testing
 struct PromotionTests {
   /// Carries no messages.
   private struct Disconnected: ReplicaDelegate {
+    let keepsLastPassword = false
+
+    func contactsChanged(_ contacts: [GroupRecord.Contact]) {}
+    func lostFiles(_ report: String) {}
+    func noted(_ event: PlaneEvent) {}
+    func vet(_ batch: CommandBatch) {}
+    func vetBackup(of state: ClusterSnapshot) {}
+    func noteScheduledBackup(at time: WallTime, isNew: Bool) {}
     func send(_ envelopes: [Envelope]) {}
     func leadershipChanged(_ leadership: NodeLeadership) {}
     func membershipChanged(_ membership: Membership) {}

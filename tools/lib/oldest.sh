@@ -41,3 +41,19 @@ try_oldest() {
     configuration=debug build "the libraries"'
   say "With $found, the quickstart passes and the libraries build."
 }
+
+# public_modules COMMIT: the Swift modules of that release's library products, and those of this
+# package that they show in their public declarations.
+public_modules() {
+  local pending found=' ' module files
+  pending=$(git -C "$package_root" show "$1:Package.swift" | tr -d '\n' | grep -o '\.library([^)]*)' |
+    sed 's/.*targets://' | tr -cs '[:alnum:]' ' ')
+  while read -r module pending <<<"$pending" && [[ $module ]]; do
+    files=(":(glob)Sources/"{,\*/}"$module/**/*.swift")
+    [[ $found != *" $module "* ]] && git -C "$package_root" grep -q . "$1" -- "${files[@]}" || continue
+    found+="$module "
+    pending+=" $(git -C "$package_root" grep -h 'public import' "$1" -- "${files[@]}" |
+      sed -E 's/.* //; s/\..*//' | sort -u | xargs || true)"
+  done
+  echo $found
+}

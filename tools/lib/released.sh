@@ -22,9 +22,9 @@ build_released() {
     -Xswiftc -Onone -Xcc -O0 "$@" >&2 || fail "the build failed (above)."
 }
 
-# released_program NAME [COMMIT]: builds it, unless it is there, and prints its path. By default the previous release.
+# released_program NAME: builds that of the previous release, unless it is there, and prints its path.
 released_program() {
-  local commit=${2:-$previous_commit}
+  local commit=$previous_commit
   local program=$build_directory/released/$commit/$1
   if [[ ! -x $program ]]; then
     say "Building $1 of commit $commit …"

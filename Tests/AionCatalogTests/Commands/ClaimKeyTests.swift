@@ -122,11 +122,11 @@ struct ClaimKeyTests {
       return Change(at: state.snapshot.applied, batch: batch, outcome: outcome)
     }
     let first = try change(sequence: 1)
-    #expect(first.delivery(knowing: 6, in: state.snapshot) == .change)
+    #expect(first.canBeFollowed(knowing: 6, in: state.snapshot))
     #expect(first.readable(at: 6).batch.levels.known <= 6)
     let fits = cache.apply(first.readable(at: 6))
     #expect(fits)
-    #expect(try change(sequence: 2).delivery(knowing: 6, in: state.snapshot) == .state)
+    #expect(try !change(sequence: 2).canBeFollowed(knowing: 6, in: state.snapshot))
   }
 }
 

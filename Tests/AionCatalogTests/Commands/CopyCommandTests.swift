@@ -15,7 +15,7 @@ struct CopyCommandTests {
   }
 
   private func cautions(_ command: Command) -> String {
-    CautionQuery(about: command).answer(from: machine.snapshot).joined()
+    machine.snapshot.review([command]).only(.notice, .caution).warnings.joined()
   }
 
   @Test("A database comes back sealed, with the identity of its tables and its metadata")
@@ -75,14 +75,14 @@ struct CopyCommandTests {
   }
 
   @Test(
-    "Random states survive a snapshot, and a cache of release 0.3.0 follows them",
+    "Random states survive a snapshot, and a cache follows them",
     arguments: 0..<TestRun.count(full: 30, quick: 3 as UInt64))
   func randomRun(seed: UInt64) throws {
     let context: Comment = "seed \(seed): \(TestRun.command())"
     var cache = ClusterState()
     var digest = cache.snapshot.digest
     try CommandGenerator.hostedRun(seed: seed, level: 3) {
-      cache = ClusterState($0.readable(at: 2))
+      cache = ClusterState($0)
     } apply: { batch, outcome, state in
       guard exchange(&digest, with: state.digest) != state.digest, case .success = outcome else {
         return
@@ -92,11 +92,9 @@ struct CopyCommandTests {
       let decoded = try decoder.finish(appliedThrough: state.applied)
       try #require(decoded.encoded() == state.encoded() && decoded.digest == state.digest, context)
       let change = Change(at: state.applied, batch: batch, outcome: outcome)
-      let view = state.readable(at: 2)
-      if change.delivery(knowing: 2, in: state) == .state || !cache.apply(change) {
-        cache = ClusterState(view)
-      }
-      try #require(cache.snapshot.digest == view.digest, "\(batch); \(context)")
+      let fits = cache.apply(change)
+      try #require(fits, "\(batch); \(context)")
+      try #require(cache.snapshot.digest == state.digest, "\(batch); \(context)")
     }
   }
 }

@@ -139,22 +139,22 @@ struct HiddenKeyTests {
       return Change(at: applied.index, batch: CommandBatch(command), outcome: .success(applied))
     }
     let drop = try change(.dropHidingKeys(2))
-    #expect(drop.delivery(knowing: 6, in: machine.snapshot) == .change)
+    #expect(drop.canBeFollowed(knowing: 6, in: machine.snapshot))
     #expect(drop.readable(at: 6).batch.commands == [.dropKeeping(.database(2))])
     let fits = cache.apply(drop.readable(at: 6))
     #expect(fits)
     #expect(try machine.snapshot.fetched(at: 6).hiddenKeys.isEmpty)
-    #expect(try change(.undrop(.database(2))).delivery(knowing: 6, in: machine.snapshot) == .state)
+    #expect(try !change(.undrop(.database(2))).canBeFollowed(knowing: 6, in: machine.snapshot))
   }
 
   @Test("A plane that raises its own level does so only for a large drop", arguments: [10, 9_000])
-  func ownLevel(keys: Int) async throws {
-    let log = InMemoryLog(try Machine.shop().snapshot)
-    _ = try log.propose(Self.puts(keys, in: 2))
-    try await log.dropKeeping(.database(2))
-    #expect(log.snapshot().featureLevel == (keys > 10 ? 7 : 3))
-    #expect(log.snapshot().hiddenKeys.count == (keys > 10 ? keys : 0))
-    #expect(log.snapshot().keptKeysLength.bytes == keys * Self.length)
+  func ownLevel(keys: Int) throws {
+    var machine = try Machine.shop(with: .raiseFeatureLevel(to: .floor))
+    try machine.apply(Self.puts(keys, in: 2))
+    let drop = CommandBatch(.dropKeeping(.database(2)))
+    #expect(drop.hidingKeys(in: machine.snapshot) == drop)
+    let logged = drop.hidingKeys(in: machine.snapshot, mayRaiseLevel: true)
+    #expect(logged.commands == (keys > 10 ? [.dropHidingKeys(2)] : drop.commands))
   }
 
   @Test("A snapshot is refused whose hidden keys belong to no kept database")

@@ -35,7 +35,6 @@ struct ReviewTests {
     #expect(machine.snapshot.cautions(about: command) == [])
     try machine.apply(.markNode("b", live: false))
     #expect(machine.snapshot.cautions(about: command).joined().contains("quorum"))
-    #expect(CautionQuery(about: command).answer(from: machine.snapshot) == [])
   }
 
   @Test("An undrop names the shards that were added to its database meanwhile")

@@ -32,9 +32,9 @@ struct RecordKindTests {
   }
 
   @Test(
-    "A client that lacks the level of a kind gets the state without it, and finds its digest",
-    arguments: [0, 1, 2, 3, 4, 5] as [FeatureLevel])
-  func laterKind(level: FeatureLevel) throws {
+    "A client that lacks the level of a kind gets the state without it, and finds its digest")
+  func laterKind() throws {
+    let level = FeatureLevel.floor
     let old = state.readable(at: level)
     var decoder = SnapshotDecoder()
     try decoder.read(old.encoded())
@@ -42,13 +42,13 @@ struct RecordKindTests {
     #expect(received.digest == old.digest && received.undecided() == old.undecided())
     #expect(received.featureLevel == level)
     for records in kinds where !(records is ShardDescriptor.Type) {
-      let count = records.count(in: state.withoutRandomSessions)
+      let count = records.count(in: state)
       #expect(count > 0)
       #expect(records.count(in: received) == (records.kind.level > level ? 0 : count))
     }
     #expect(
       Array(received.shards())
-        == state.shards().filter { level > 1 || !state.hasRanges($0.key.table) })
+        == Array(state.shards()))
     #expect(old.recordCounts().allSatisfy { $0.kind.level <= level })
   }
 

@@ -49,7 +49,7 @@ extension CommandGenerator {
     let kind: LeadershipKind = oneIn(8) ? .reported : .granted
     var host = HostIdentity(node: node, agent: agent, disk: oneIn(4) ? 2 : 1, leadership: kind)
     let time: TimeToLive = oneIn(2) ? .seconds(3) : .seconds(9)
-    if state.keepsCopies {
+    if state.featureLevel >= .keepsCopies {
       host.traits = oneIn(4) ? nil : HostTraits(hasInventory: true, splits: !oneIn(9))
       if oneIn(4) { return [commandOnCopies(of: key, in: state)] }
     }

@@ -11,7 +11,7 @@ import Testing
 struct FaultOrderTests {
   /// Looks at the member between its failure and the call of `failed`, where a busy machine may
   /// hold its thread.
-  private final class Witness: ReplicaDelegate {
+  private final class Witness: PlainDelegate {
     let plane = Mutex<ReplicatedControlPlane?>(nil)
     let faultsWhileReadOnly = AsyncStream.makeStream(of: NodeFault?.self)
 

@@ -153,7 +153,7 @@ final class ReplicaGroup: Sendable {
 
   // MARK: Notifications of members
 
-  private final class Delegate: ReplicaDelegate {
+  private final class Delegate: PlainDelegate {
     private let id: ReplicaID
     private let group: ReplicaGroup
 

@@ -14,8 +14,8 @@ final class TranscriptPlayer {
   /// An assignment that reads like the last one of its replica is left out.
   private var shown: [NodeID: [ShardKey: String]] = [:]
 
-  init(level: FeatureLevel) throws {
-    cluster = try HostedCluster(level: level)
+  init() throws {
+    cluster = try HostedCluster()
     cluster.onEntry = { [unowned self] batch in
       let cause = batch.origin?.cause(of: key).map { " (\($0))" } ?? ""
       lines += batch.commands.map { "entry \(cluster.state.applied): \($0)\(cause)" }

@@ -8,11 +8,11 @@ import Testing
 struct GroupUpgradeTests {
   private static let raise = Command.raiseFeatureLevel(to: .newest)
 
-  /// Three founders. The last one runs release 0.1.0.
+  /// Three founders. The last one runs the previous release.
   private func mixed() throws -> Group {
     let group = Group()
     for id in [1, 2, 3] as [ReplicaID] {
-      group.options.knownLevel = id == 3 ? .first : .newest
+      group.options.knownLevel = id == 3 ? .floor : .newest
       try group.open(id, .bootstrap([1, 2, 3]))
     }
     group.settle()
@@ -23,8 +23,7 @@ struct GroupUpgradeTests {
     if case .failure(let error)? = outcome { error.message } else { "" }
   }
 
-  /// Transfers the leadership. A member of release 0.1.0 does not know feature levels, and refuses
-  /// nothing for them when it leads.
+  /// Transfers the leadership.
   private func lead(_ group: Group, _ id: ReplicaID) {
     guard let leader = group.leader?.node.identity.replica, leader != id else { return }
     group.with(leader) { try? $0.node.transferLeadership(to: id, effects: &$0.effects) }
@@ -35,7 +34,7 @@ struct GroupUpgradeTests {
   func raising() throws {
     let group = try mixed()
     lead(group, 1)
-    #expect(message(group.propose(Self.raise)).contains("replica 3 knows level 0 only"))
+    #expect(message(group.propose(Self.raise)).contains("replica 3 knows level 6 only"))
     #expect((try? group.propose(write(1))?.get()) != nil)
     group.crash(3)
     group.options.knownLevel = .newest
@@ -47,7 +46,7 @@ struct GroupUpgradeTests {
     #expect(group.digests.count == 1)
   }
 
-  @Test("A member that is down counts as not ready")
+  @Test("A member that is down counts as not ready, except for the floor")
   func memberDown() throws {
     let group = try Group.founded(3)
     let leader = try #require(group.leader?.node.identity.replica)
@@ -56,6 +55,8 @@ struct GroupUpgradeTests {
     group.run(ticks: 60)
     #expect(message(group.propose(Self.raise)).contains("replica \(down) is not heard of"))
     #expect(group.leader?.snapshot.featureLevel == .first)
+    _ = group.propose(.raiseFeatureLevel(to: .floor))
+    #expect(group.leader?.snapshot.featureLevel == .floor)
   }
 
   @Test("Commands above the group's feature level are refused before they are in the log")
@@ -97,7 +98,7 @@ struct GroupUpgradeTests {
     #expect((try? group.propose(Self.raise)?.get()) != nil)
     group.settle()
     group.crash(2)
-    group.options.knownLevel = .first
+    group.options.knownLevel = .floor
     let member = try? group.open(2, .bootstrap([1, 2, 3]))
     group.settle()
     #expect(member.map { $0.status.fault != nil } ?? true)
@@ -107,7 +108,9 @@ struct GroupUpgradeTests {
   func newcomer() throws {
     let group = try Group.founded(1)
     let leader = try #require(group.leader)
-    let old = Newcomer(name: "b", address: "b:1", knownLevel: .first)
+    let old = Newcomer(name: "b", address: "b:1", knownLevel: .floor)
+    let older = Newcomer(name: "b", address: "b:1", knownLevel: 5)
+    #expect(throws: ClusterError.self) { try leader.node.admission(of: older) }
     #expect((try? leader.node.admission(of: old)) != nil)
     #expect((try? group.propose(Self.raise)?.get()) != nil)
     #expect(throws: ClusterError.self) { try leader.node.admission(of: old) }

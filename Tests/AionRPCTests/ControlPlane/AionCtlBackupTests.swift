@@ -30,13 +30,11 @@ final class AionCtlBackupTests {
     try await Program.aionctl(["snapshot", "verify", file.path] + options)
   }
 
-  @Test(
-    "An aionctl of any earlier feature level saves all records, or none",
-    arguments: 0..<(ClusterSnapshot.recordKinds.map { $0.kind.level.rawValue }.max() ?? 0))
-  func earlier(level: UInt32) async throws {
+  @Test("An aionctl of the previous release saves all records, or none")
+  func earlier() async throws {
     shared.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
     write()
-    let endpoint = try await shared.serve(1, clientLevel: FeatureLevel(level))
+    let endpoint = try await shared.serve(1, clientLevel: .floor)
     let words = ["snapshot", "save", file.path, "-s", "\(endpoint.address)", "--timeout", "120"]
     #expect(try await Program.aionctl(words).exitCode == 0)
     let whole = try Data(contentsOf: file)

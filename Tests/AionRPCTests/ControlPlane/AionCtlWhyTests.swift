@@ -47,7 +47,7 @@ struct AionCtlWhyTests {
     let somebody = ChangeOrigin.Author(role: "admin", credential: "anna", address: "10.0.0.1")
     batch.origin = ChangeOrigin(author: somebody, cause: "a reason")
     let index = try await plane.propose(batch).index
-    let change = try #require(await shared.page(from: index).changes.first)
+    let change = try #require(await shared.feed.page(from: index).changes.first)
     #expect(change.batch.origin?.author?.address == "127.0.0.1")
     #expect(change.batch.origin?.author?.credential == "")
     #expect(change.batch.origin?.cause == "a reason")

@@ -50,12 +50,13 @@ struct CachedControlPlaneTests {
   func earlierRelease() async throws {
     let shared = SharedPlane()
     shared.apply(CommandBatch(node(0)))
-    let endpoint = try await shared.serve(1, clientLevel: .first)
+    let endpoint = try await shared.serve(1, clientLevel: .floor)
     let plane = try await CachedControlPlane.start(RemoteControlPlane(to: endpoint))
-    shared.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
+    shared.apply(CommandBatch([.createDatabase(.init(name: "a", owner: "b"), createdAt: .epoch)]))
+    shared.apply(CommandBatch([.dropHidingKeys(2), .undrop(.database(2))]))
     for number in 1...3 { shared.apply(CommandBatch(node(number))) }
     try await plane.waitFor(epoch: shared.snapshot.placementEpoch)
-    #expect(plane.snapshot().digest == shared.snapshot.readable(at: .first).digest)
+    #expect(plane.snapshot().digest == shared.snapshot.readable(at: .floor).digest)
     #expect(plane.activity.divergences == 0 && plane.activity.snapshots == 2)
     plane.close()
     await endpoint.close()

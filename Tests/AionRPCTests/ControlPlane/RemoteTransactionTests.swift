@@ -76,47 +76,6 @@ struct RemoteTransactionTests {
     await new.close()
   }
 
-  @Test("A cache of level 4 follows transactions without fetching the state again")
-  func earlierCache() async throws {
-    shared.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
-    let endpoint = try await shared.serve(1, clientLevel: 4)
-    let plane = RemoteControlPlane(to: endpoint)
-    let cache = try await CachedControlPlane.start(RemoteControlPlane(to: endpoint))
-    for _ in 0..<3 {
-      try await increment(on: plane)
-      await #expect(throws: ClusterError.self) {
-        try await plane.propose(.check(.metadata([1], hasIndex: 1)))
-      }
-    }
-    try await cache.synchronize()
-    #expect(try await cache.get("a", from: numbers) == 3)
-    #expect(cache.activity.snapshots == 1)
-    try await plane.deleteMetadata(prefix: Array("n/".utf8))
-    try await cache.synchronize()
-    #expect(try await cache.get("a", from: numbers) == nil)
-    #expect(cache.activity.divergences == 0)
-    cache.close()
-    await endpoint.close()
-  }
-
-  @Test("A cache of level 5 follows transactions on ranges, and goes on after a new room")
-  func cacheOfLevel5() async throws {
-    shared.apply(CommandBatch(.raiseFeatureLevel(to: 6)))
-    let endpoint = try await shared.serve(1, clientLevel: 5)
-    let plane = RemoteControlPlane(to: endpoint)
-    let cache = try await CachedControlPlane.start(RemoteControlPlane(to: endpoint))
-    for (number, fetches) in [1, 1, 2].enumerated() {
-      if fetches == 2 { try await plane.setMetadataRoom(.gibibytes(1)) }
-      try await plane.atomically { try $0.put(await $0.count(numbers), at: number, in: numbers) }
-      try await cache.synchronize()
-      #expect(try await cache.get(number, from: numbers) == number)
-      #expect(cache.activity.snapshots == fetches)
-    }
-    #expect(cache.activity.divergences == 0)
-    cache.close()
-    await endpoint.close()
-  }
-
   @Test("A member that does not know ranges gives its state, and so never other keys")
   func earlierMember() async throws {
     shared.apply(CommandBatch(.raiseFeatureLevel(to: 5)))

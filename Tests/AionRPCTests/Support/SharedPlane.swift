@@ -8,7 +8,7 @@ import Testing
 /// there is no Raft behind it.
 final class SharedPlane: Sendable {
   private struct Contents {
-    var state = ClusterState()
+    var state = ClusterState(InMemoryLog().snapshot())
     /// The proposal time of the next changes; the epoch if it is to be unknown.
     var time = WallTime.epoch
     var leader: ReplicaID? = 1

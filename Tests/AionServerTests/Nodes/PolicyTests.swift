@@ -67,19 +67,16 @@ struct PolicyTests {
     }
   }
 
-  @Test("An agent registers below level 2, warns once, and brings its attributes when it can")
+  @Test("An agent brings its attributes, and warns if the node has too many")
   func agent() async throws {
-    try await ClusterRig.run(founders: 1, settings: ["AIOND_UPGRADE": "manual"]) { rig in
+    try await ClusterRig.run(founders: 1) { rig in
       let (plane, warnings) = (rig.client(), Warnings())
       var configuration = NodeAgent.Configuration(node: "a", rpcEndpoint: "a:1")
       configuration.timeToLive = .seconds(1)
       configuration.attributes = [NodeAttributeConstraint(key: "zone", value: "a")]
       configuration.warn = { line in warnings.lines.withLock { $0.append(line) } }
       let first = try await NodeAgent.start(configuration, on: plane)
-      #expect(try await run("nodes --json", on: rig).output.contains(#""attributes":[]"#))
-      #expect(try await run("policies set p", on: rig, status: 1).errors.contains("level 2"))
-      _ = try await run("upgrade --apply", on: rig)
-      _ = try await plane.untilState { !$0.attributes(of: "a").isEmpty }
+      #expect(try await plane.snapshot().attributes(of: "a") == configuration.attributes)
       await first.stop(.silence)
 
       configuration.timeToLive = .hour
@@ -91,7 +88,10 @@ struct PolicyTests {
       let third = try await NodeAgent.start(configuration, on: plane)
       #expect(try await plane.snapshot().attributes(of: "a") == configuration.attributes)
       await third.stop(.silence)
-      #expect(warnings.lines.withLock { $0.map { $0.contains("feature level 2") } } == [true])
+      #expect(warnings.lines.withLock { $0 } == [])
+      configuration.attributes = (0..<Limits.attributes).map { .init(key: "k\($0)", value: "a") }
+      await (try await NodeAgent.start(configuration, on: plane)).stop(.silence)
+      #expect(warnings.lines.withLock { $0.map { $0.contains("are not stored") } } == [true])
       await plane.close()
     }
   }

@@ -1,11 +1,11 @@
 # Installs the package into a clean Debian, uses it as an operator does, and removes it.
 
-# try_package PACKAGE ARCHIVE RELEASED: the two of tools/package, and aiond of release 0.1.0.
+# try_package PACKAGE ARCHIVE: the two of tools/package.
 try_package() {
   start_debian "$build_directory/package-trial" "$1"
   expect "it installs, within 50 MB, and starts nothing" install_package
   expect "it starts only after the bootstrap that the manual names" bootstrap_first
-  expect "it takes over a directory that release 0.1.0 wrote" take_over "$3"
+  expect "it takes over a directory that release 0.1.0 wrote" take_over
   expect "aionctl writes and reads, with a group that is well" use_control_plane
   expect "it admits the users of its group, and no others" admit_group
   expect "aionlog finds the directory whole" in_debian aionlog verify /var/lib/aiond
@@ -70,11 +70,8 @@ bootstrap_first() {
 
 # The earlier release runs outside, where its toolchain is, and is reached through the same loopback.
 take_over() {
-  nsenter --target "$debian_init" --net "$1" --data "$debian_root/srv/aiond" &
-  local earlier=$!
-  in_debian aionctl databases create before --timeout 30
-  kill -TERM "$earlier"
-  wait "$earlier"
+  mkdir -p "$debian_root/srv/aiond"
+  tar -xzf "$package_root/fixtures/releases/0.1.0/lone.tar.gz" -C "$debian_root/srv/aiond"
   in_debian sh -c 'rmdir /var/lib/aiond && mv /srv/aiond /var/lib && chown -R aiond: /var/lib/aiond'
   in_debian systemctl enable --now aiond
   holds_databases before

@@ -33,7 +33,7 @@ package struct Hello: Hashable, Sendable {
 
   /// Nil unless the caller is of a release before the floor. A client that names no level is let
   /// in, because it may be a program in another language.
-  var refusalOfRelease: HelloRefusal? {
+  package var refusalOfRelease: HelloRefusal? {
     guard knownLevel < .floor else { return nil }
     if case .client = caller, knownLevel == .first { return nil }
     // Those releases print this refusal, and do not retry. They could not read a new kind.

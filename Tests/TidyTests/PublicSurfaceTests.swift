@@ -1,0 +1,51 @@
+import Foundation
+import Testing
+
+@Suite("Public is what the manual shows, and what that needs")
+struct PublicSurfaceTests {
+  private static let list = "fixtures/api.txt"
+
+  @Test("The libraries have the public declarations of their list, and each type has a reason")
+  func libraries() throws {
+    let repository = Repository.here
+    let pages =
+      (["README.md"] + repository.files(under: "Docs") + repository.files(under: "Sources"))
+      .filter { $0.hasSuffix(".md") && !$0.hasPrefix("Docs/Internals/") }
+    let libraries = try Repository.swiftFiles.get().filter { $0.target?.hasPrefix("Aion") == true }
+    let surface = PublicSurface(of: libraries, pages: try pages.map(repository.text))
+    #expect(surface.unexplained == [], "make them package, or show them in the manual")
+    #expect(surface.count <= 2_900)
+    if ProcessInfo.processInfo.environment["AION_REWRITE"] != nil {
+      try (surface.lines.joined(separator: "\n") + "\n")
+        .write(to: repository.root.appending(path: Self.list), atomically: true, encoding: .utf8)
+    }
+    let changes = surface.lines.difference(
+      from: try repository.text(of: Self.list).linesKeepingEmpty)
+    #expect(
+      Array(changes) == [],
+      "run with AION_REWRITE=1, and give each removal of a shown name a step in CHANGELOG.md")
+  }
+
+  @Test("A type is explained by a page, or by the signature of one that is")
+  func reasons() {
+    let text = """
+      public struct Shown {
+        public func part(
+          at place: Int
+        ) -> Needed { Needed() }
+        func hidden() -> Other {}
+      }
+      public enum Needed {
+        case first(Int, Int), second
+      }
+      public struct Other {}
+      """
+    let surface = PublicSurface(
+      of: [SourceFile(path: "Sources/Core/AionLog/A.swift", text: text)],
+      pages: ["Use `Shown`, and no Other.\n## Topics\n- ``Other``"])
+    #expect(surface.unexplained == ["Other"])
+    #expect(surface.count == 6)
+    #expect(surface.lines.contains("  func part(at place: Int) -> Needed"))
+    #expect(surface.lines.contains("AionLog Needed (needed)"))
+  }
+}
