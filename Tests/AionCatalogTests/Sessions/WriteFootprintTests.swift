@@ -26,14 +26,14 @@ struct WriteFootprintTests {
           before.metadata(key.bytes, in: key.database)
             != after.metadata(key.bytes, in: key.database)
         else {
-          if !footprint.affects(.key(key)) { spared += 1 }
+          if !footprint.affects(.keys(.key(key))) { spared += 1 }
           continue
         }
-        try #require(footprint.affects(.key(key)), context)
-        try #require(WriteFootprint.everything.affects(.key(key)), context)
+        try #require(footprint.affects(.keys(.key(key))), context)
+        try #require(WriteFootprint.everything.affects(.keys(.key(key))), context)
         for length in 0...key.bytes.count {
           let prefix = MetadataKey(database: key.database, bytes: Array(key.bytes.prefix(length)))
-          try #require(footprint.affects(.prefix(prefix)), context)
+          try #require(footprint.affects(.keys(.prefix(prefix))), context)
         }
       }
     }

@@ -43,10 +43,10 @@ package struct CheckedRead: StateQuery {
 
   package var scope: ReadScope {
     switch subject?.fact {
-    case nil: range.map { .range($0) } ?? .nothing
-    case .key(let key, _): .key(key)
-    case .prefix(let prefix, _, _): .prefix(prefix)
-    case .range(let range, _, _): .range(range)
+    case nil: range.map { .keys(.range($0)) } ?? .nothing
+    case .key(let key, _): .keys(.key(key))
+    case .prefix(let prefix, _, _): .keys(.prefix(prefix))
+    case .range(let range, _, _): .keys(.range(range))
     case .database, .table: .catalog
     }
   }

@@ -9,7 +9,7 @@ package struct CountQuery: StateQuery {
   private let range: MetadataRange
 
   package var isBrief: Bool { true }
-  package var scope: ReadScope { .range(range) }
+  package var scope: ReadScope { .keys(.range(range)) }
 
   package init(of range: MetadataRange) { self.range = range }
 

@@ -15,7 +15,7 @@ package struct MetadataQuery: StateQuery {
   package var pin: StatePin?
 
   package var isBrief: Bool { isExact }
-  package var scope: ReadScope { isExact ? .key(prefix) : .prefix(prefix) }
+  package var scope: ReadScope { .keys(isExact ? .key(prefix) : .prefix(prefix)) }
 
   package init(prefix: MetadataKey, after: [UInt8]? = nil, limit: Int = .max) {
     self.prefix = prefix

@@ -20,7 +20,7 @@ package struct RangeQuery: StateQuery {
   package var mark: ListingMark?
   package var pin: StatePin?
 
-  package var scope: ReadScope { .range(range) }
+  package var scope: ReadScope { .keys(.range(range)) }
 
   package init(
     _ range: MetadataRange, isReversed: Bool = false, limit: Int = .max, omitsValues: Bool = false

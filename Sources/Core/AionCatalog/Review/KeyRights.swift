@@ -54,20 +54,24 @@ extension KeyRights: CustomStringConvertible {
 // MARK: - Reads
 
 extension KeyRights {
-  package func check(reading key: MetadataKey) throws(ClusterError) {
-    guard Self.covers(readable, key) || Self.covers(writable, key) else {
-      throw refusal(to: "read \(key.words)")
-    }
-  }
+  package func check(reading key: MetadataKey) throws(ClusterError) { try check(read: .key(key)) }
 
   package func check(readingUnder prefix: MetadataKey) throws(ClusterError) {
-    guard covers(MetadataRange(under: prefix)) else {
-      throw refusal(to: "read \(prefix.wordsAsPrefix)")
-    }
+    try check(read: .prefix(prefix))
   }
 
   package func check(reading range: MetadataRange) throws(ClusterError) {
-    guard covers(range) else { throw refusal(to: "read \(range.words)") }
+    try check(read: .range(range))
+  }
+
+  private func check(read span: KeySpan) throws(ClusterError) {
+    let isAllowed =
+      switch span {
+      case .key(let key): Self.covers(readable, key) || Self.covers(writable, key)
+      case .prefix(let prefix): Self.covers(readable + writable, MetadataRange(under: prefix))
+      case .range(let range): Self.covers(readable + writable, range)
+      }
+    guard isAllowed else { throw refusal(to: "read \(span.words)") }
   }
 
   /// Its refusal or its success would tell of the keys that a condition names.
@@ -85,10 +89,8 @@ extension KeyRights {
     guard query is MetadataQuery || query is RangeQuery || query is CountQuery else {
       throw refusal(to: "ask for \"\(type(of: query).name)\"")
     }
-    if case .key(let key) = query.scope { return try check(reading: key) }
-    if case .prefix(let prefix) = query.scope { return try check(readingUnder: prefix) }
-    guard case .range(let range) = query.scope else { throw refusal(to: "read the catalog") }
-    try check(reading: range)
+    guard case .keys(let span) = query.scope else { throw refusal(to: "read the catalog") }
+    try check(read: span)
   }
 
   private func check(transaction read: CheckedRead) throws(ClusterError) {
@@ -112,10 +114,10 @@ extension KeyRights {
   }
 
   /// A range may span prefixes that adjoin, as a transaction joins two listings into one condition.
-  private func covers(_ range: MetadataRange) -> Bool {
+  private static func covers(_ prefixes: [[UInt8]], _ range: MetadataRange) -> Bool {
     guard range.database.isCluster else { return false }
     var rest = range
-    for prefix in (readable + writable).sorted(by: { $0.lexicographicallyPrecedes($1) })
+    for prefix in prefixes.sorted(by: { $0.lexicographicallyPrecedes($1) })
     where rest.start.starts(with: prefix) {
       guard let end = MetadataRange(under: MetadataKey(database: .cluster, bytes: prefix)).end
       else { return true }

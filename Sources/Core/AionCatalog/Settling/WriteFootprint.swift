@@ -6,9 +6,7 @@ package enum ReadScope: Hashable, Sendable {
   case nothing
   /// Everything but the metadata.
   case catalog
-  case key(MetadataKey)
-  case prefix(MetadataKey)
-  case range(MetadataRange)
+  case keys(KeySpan)
   case anything
   /// As `anything`, also on a client whose other reads are local.
   case transaction
@@ -20,7 +18,8 @@ package enum ReadScope: Hashable, Sendable {
 /// What some batches could change, without their values.
 package struct WriteFootprint: Sendable {
   private var keys: Set<MetadataKey> = []
-  private var prefixes: Set<MetadataKey> = []
+  /// Prefixes and ranges. Single keys are kept apart, so that the read of one key is a lookup.
+  private var spans: Set<KeySpan> = []
   private var hasCatalog = false
 
   package static var nothing: WriteFootprint { WriteFootprint(of: []) }
@@ -28,7 +27,7 @@ package struct WriteFootprint: Sendable {
   package static var everything: WriteFootprint {
     var all = nothing
     all.hasCatalog = true
-    all.prefixes = [MetadataKey(database: .cluster, bytes: [])]
+    all.spans = [.prefix(MetadataKey(database: .cluster, bytes: []))]
     return all
   }
 
@@ -39,7 +38,7 @@ package struct WriteFootprint: Sendable {
       } else if case .deleteMetadata(let key, let database, _) = command {
         keys.insert(MetadataKey(database: database, bytes: key))
       } else if case .deleteMetadataPrefix(let prefix, let database) = command {
-        prefixes.insert(MetadataKey(database: database, bytes: prefix))
+        spans.insert(.prefix(MetadataKey(database: database, bytes: prefix)))
       } else if command.idempotencyKey != nil {
         continue
       } else {
@@ -48,11 +47,11 @@ package struct WriteFootprint: Sendable {
     }
   }
 
-  var isEmpty: Bool { keys.isEmpty && prefixes.isEmpty && !hasCatalog }
+  var isEmpty: Bool { keys.isEmpty && spans.isEmpty && !hasCatalog }
 
   mutating func formUnion(_ other: WriteFootprint) {
     keys.formUnion(other.keys)
-    prefixes.formUnion(other.prefixes)
+    spans.formUnion(other.spans)
     hasCatalog = hasCatalog || other.hasCatalog
   }
 
@@ -60,19 +59,18 @@ package struct WriteFootprint: Sendable {
     switch scope {
     case .nothing: false
     case .catalog: hasCatalog
-    case .key(let key): keys.contains(key) || affectsAll(under: key)
-    case .prefix(let prefix):
-      keys.contains { $0.starts(with: prefix) } || prefixes.contains { $0.starts(with: prefix) }
-        || affectsAll(under: prefix)
-    case .range(let range):
-      keys.contains(where: range.contains) || hasCatalog && range.database != .cluster
-        || prefixes.contains { range.overlaps(MetadataRange(under: $0)) }
+    case .keys(let span): affects(keys: span)
     case .anything, .transaction: !isEmpty
     }
   }
 
-  /// The keys of a database are dropped with it. Those of the cluster never are.
-  private func affectsAll(under key: MetadataKey) -> Bool {
-    hasCatalog && key.database != .cluster || prefixes.contains(where: key.starts)
+  private func affects(keys read: KeySpan) -> Bool {
+    // A read of a database's keys also shows whether the database exists. The cluster always does.
+    if hasCatalog, read.database != .cluster { return true }
+    if spans.contains(where: read.overlaps) { return true }
+    return switch read {
+    case .key(let key): keys.contains(key)
+    case .prefix, .range: keys.contains(where: read.contains)
+    }
   }
 }

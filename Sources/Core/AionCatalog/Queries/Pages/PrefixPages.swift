@@ -24,7 +24,7 @@ package struct PrefixPages: Sendable {
   package init(
     under prefix: MetadataKey, on plane: some CommandProposer
   ) async throws(ClusterError) {
-    source = try await PageSource(plane, for: .prefix(prefix))
+    source = try await PageSource(plane, for: .keys(.prefix(prefix)))
     self.prefix = prefix
     query = MetadataQuery(prefix: prefix)
     ticket = source.takeTicket()
