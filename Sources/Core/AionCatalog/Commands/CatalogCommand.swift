@@ -19,6 +19,8 @@ protocol CatalogCommand: Sendable {
   var proposer: Proposer { get }
   /// What a `Review` looks at. Unlike the checks of `apply`, these may grow with each release.
   var hazards: [Hazard] { get }
+  /// The keys of the metadata that it reads or writes.
+  var keys: CommandKeys { get }
   /// The objects that it concerns.
   var subjects: CommandSubjects { get }
   /// Its values by name, for programs.

@@ -62,11 +62,6 @@ package struct CommandSubjects {
     }
   }
 
-  /// A database that the command drops, with its metadata.
-  package var droppedDatabase: DatabaseID? {
-    if case .removedDatabase(let id)? = replicas { id } else { nil }
-  }
-
   package var givesDatabaseName: Bool { databaseName != nil || newDatabase != nil }
 
   /// Whether the command may add or remove a replica on a node that it does not name.

@@ -63,12 +63,15 @@ extension CommandBatch {
 
 extension Command {
   fileprivate var callOfEdit: String {
-    if case .putMetadata = self { return "edit.put" }
-    if case .deleteMetadata = self { return "edit.delete" }
-    if case .deleteMetadataPrefix = self { return "edit.deleteAll" }
-    if case .createDatabase = self { return "edit.createDatabase" }
-    if case .createTable = self { return "edit.createTable" }
-    return "edit.apply(.\(kind)(…))"
+    switch keys {
+    case .writes(.put): return "edit.put"
+    case .writes(.delete): return "edit.delete"
+    case .writes(.deleteAll): return "edit.deleteAll"
+    case .bookkeeping, .catalog, .reads, .dropsDatabase, .undropsDatabase, .purgesDatabase:
+      if case .createDatabase = self { return "edit.createDatabase" }
+      if case .createTable = self { return "edit.createTable" }
+      return "edit.apply(.\(kind)(…))"
+    }
   }
 }
 

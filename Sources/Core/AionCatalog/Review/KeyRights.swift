@@ -74,13 +74,11 @@ extension KeyRights {
     guard isAllowed else { throw refusal(to: "read \(span.words)") }
   }
 
-  /// Its refusal or its success would tell of the keys that a condition names.
-  private func check(_ condition: StateCondition) throws(ClusterError) {
-    switch condition.fact {
-    case .key(let key, _): try check(reading: key)
-    case .prefix(let prefix, _, _): try check(readingUnder: prefix)
-    case .range(let range, _, _): try check(reading: range)
-    case .database, .table: throw refusal(to: "read the catalog")
+  private func check(scope: ReadScope) throws(ClusterError) {
+    switch scope {
+    case .nothing: break
+    case .keys(let span): try check(read: span)
+    case .catalog, .anything, .transaction: throw refusal(to: "read the catalog")
     }
   }
 
@@ -95,8 +93,8 @@ extension KeyRights {
 
   private func check(transaction read: CheckedRead) throws(ClusterError) {
     guard read.steps.isEmpty else { throw refusal(to: "use the catalog in a transaction") }
-    for condition in read.conditions { try check(condition) }
-    if let subject = read.subject { try check(subject) }
+    for condition in read.conditions { try check(scope: condition.scope) }
+    if let subject = read.subject { try check(scope: subject.scope) }
     if let listing = read.listing { try check(reading: listing.range) }
     for range in read.counted { try check(reading: range) }
   }
@@ -154,27 +152,28 @@ extension KeyRights {
     return confined
   }
 
-  /// No switch: a command that is not named here is refused.
   private func check(_ command: Command) throws(ClusterError) {
-    if case .putMetadata(let key, _, let database, _) = command {
-      try check(writing: MetadataKey(database: database, bytes: key), \.words)
-    } else if case .deleteMetadata(let key, let database, _) = command {
-      try check(writing: MetadataKey(database: database, bytes: key), \.words)
-    } else if case .deleteMetadataPrefix(let prefix, let database) = command {
-      try check(writing: MetadataKey(database: database, bytes: prefix), \.wordsAsPrefix)
-    } else if case .check(let condition) = command {
-      try check(condition)
-    } else if case .closeSession(let session) = command {
+    switch command.keys {
+    case .writes(let write): try check(write: write.span)
+    // The refusal or the success of a condition would tell of the keys that it names.
+    case .reads(let scope): try check(scope: scope)
+    case .bookkeeping:
+      guard case .closeSession(let session) = command else {
+        throw refusal(to: "propose \(command.kind)")
+      }
       guard owns(session) else { throw refusal(to: "close the session of another client") }
-    } else {
+    case .catalog, .dropsDatabase, .undropsDatabase, .purgesDatabase:
       throw refusal(to: "propose \(command.kind)")
     }
   }
 
-  private func check(
-    writing key: MetadataKey, _ words: (MetadataKey) -> String
-  ) throws(ClusterError) {
-    guard Self.covers(writable, key) else { throw refusal(to: "write \(words(key))") }
+  private func check(write span: KeySpan) throws(ClusterError) {
+    let isAllowed =
+      switch span {
+      case .key(let key), .prefix(let key): Self.covers(writable, key)
+      case .range(let range): Self.covers(writable, range)
+      }
+    guard isAllowed else { throw refusal(to: "write \(span.words)") }
   }
 }
 

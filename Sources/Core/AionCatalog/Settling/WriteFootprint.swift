@@ -32,18 +32,19 @@ package struct WriteFootprint: Sendable {
   }
 
   package init(of commands: [Command]) {
-    for command in commands where !command.isOfSession && !command.isCondition {
-      if case .putMetadata(let key, _, let database, _) = command {
-        keys.insert(MetadataKey(database: database, bytes: key))
-      } else if case .deleteMetadata(let key, let database, _) = command {
-        keys.insert(MetadataKey(database: database, bytes: key))
-      } else if case .deleteMetadataPrefix(let prefix, let database) = command {
-        spans.insert(.prefix(MetadataKey(database: database, bytes: prefix)))
-      } else if command.idempotencyKey != nil {
-        continue
-      } else {
-        hasCatalog = true
+    for command in commands {
+      switch command.keys {
+      case .bookkeeping, .reads: break
+      case .writes(let write): insert(write.span)
+      case .catalog, .dropsDatabase, .undropsDatabase, .purgesDatabase: hasCatalog = true
       }
+    }
+  }
+
+  private mutating func insert(_ span: KeySpan) {
+    switch span {
+    case .key(let key): keys.insert(key)
+    case .prefix, .range: spans.insert(span)
     }
   }
 

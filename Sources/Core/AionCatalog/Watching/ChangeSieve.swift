@@ -70,25 +70,29 @@ extension Command {
   fileprivate func likelyTopic(
     for filter: ChangeFilter, outcome: CommandOutcome
   ) -> ChangeSummary.Topic? {
-    let subjects = subjects
     switch filter.subject {
     case .table(let table): return concerns(table, outcome: outcome) ? .table(table) : nil
     case .node(let node):
+      let subjects = subjects
       // A transfer does not name the former leader.
       let mayHaveShard = subjects.mayChangeUnnamedNode || subjects.changedShard != nil
       return mayHaveShard || concerns(node) ? .node(node) : nil
     case .database(let id):
       if case .created(let database) = outcome { return .database(database.id) }
       return concerns(DatabaseSubject(ids: [id], name: nil)) ? .database(id) : nil
-    case .metadata:
-      if let id = subjects.droppedDatabase { return .manyEntries(id) }
-      if case .database(let id)? = subjects.kept { return .manyEntries(id) }
-      if case .deleteMetadataPrefix(let prefix, let id) = self {
-        return .manyEntries(id, prefix: prefix)
-      }
-      if case .deleteMetadata(let key, let id, _) = self { return .entry(key: key, value: nil, id) }
-      guard case .putMetadata(let key, let value, let id, _) = self else { return nil }
-      return .entry(key: key, value: value, id)
+    case .metadata: return keys.likelyTopic
+    }
+  }
+}
+
+extension CommandKeys {
+  fileprivate var likelyTopic: ChangeSummary.Topic? {
+    switch self {
+    case .bookkeeping, .catalog, .reads: nil
+    case .writes(.put(let key, let value, _)): .entry(key: key.bytes, value: value, key.database)
+    case .writes(.delete(let key, _)): .entry(key: key.bytes, value: nil, key.database)
+    case .writes(.deleteAll(let prefix)): .manyEntries(prefix.database, prefix: prefix.bytes)
+    case .dropsDatabase(let id), .undropsDatabase(let id), .purgesDatabase(let id): .manyEntries(id)
     }
   }
 }

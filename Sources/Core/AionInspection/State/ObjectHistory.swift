@@ -206,9 +206,7 @@ extension BatchOutcome {
 
 extension Command {
   fileprivate func changes(_ key: MetadataKey) -> Bool {
-    if case .putMetadata(key.bytes, _, key.database, _) = self { return true }
-    if case .deleteMetadata(key.bytes, key.database, _) = self { return true }
-    guard case .deleteMetadataPrefix(let prefix, key.database) = self else { return false }
-    return key.bytes.starts(with: prefix)
+    guard case .writes(let write) = keys else { return false }
+    return write.span.contains(key)
   }
 }

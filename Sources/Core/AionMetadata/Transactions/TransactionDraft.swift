@@ -158,14 +158,24 @@ extension StateCondition {
 
 extension TransactionDraft {
   mutating func add(_ command: Command) throws(ClusterError) {
-    if case .putMetadata(let key, let value, let database, _) = command {
-      try note(value, at: MetadataKey(database: database, bytes: key))
-    } else if case .deleteMetadata(let key, let database, _) = command {
-      try note(nil, at: MetadataKey(database: database, bytes: key))
-    } else if case .deleteMetadataPrefix(let prefix, let database) = command {
-      try noteDeletion(of: MetadataKey(database: database, bytes: prefix))
-    } else {
-      try noteChangeOfCatalog(by: command)
+    switch command.keys {
+    case .writes(.put(let key, let value, _)): try note(value, at: key)
+    case .writes(.delete(let key, _)): try note(nil, at: key)
+    case .writes(.deleteAll(let prefix)): try noteDeletion(of: prefix)
+    // A failed condition would count as a conflict.
+    case .reads: throw Self.refusal(of: command)
+    case .bookkeeping:
+      // A batch that is skipped for its idempotency key would count as a commit.
+      guard command.idempotencyKey == nil else { throw Self.refusal(of: command) }
+      try noteStep(command, at: reads.steps.count)
+    case .catalog, .purgesDatabase: try noteStep(command, at: reads.steps.count)
+    case .dropsDatabase(let id):
+      unreadable[id] = .unknownDatabase(.id(id))
+      try noteStep(command, at: reads.steps.count)
+    case .undropsDatabase(let id):
+      unreadable[id] = Refusals.invalidArgument(
+        "the transaction brings database \(id) back; read its keys in a later one")
+      try noteStep(command, at: reads.steps.count)
     }
     if commands.isEmpty { commands.reserveCapacity(4) }
     commands.append(command)
@@ -187,17 +197,8 @@ extension TransactionDraft {
     readValues.forget(MetadataRange(under: prefix))
   }
 
-  private mutating func noteChangeOfCatalog(by command: Command) throws(ClusterError) {
-    // A failed condition would count as a conflict, and a skipped batch as a commit.
-    guard command.idempotencyKey == nil, !command.isCondition else {
-      throw Refusals.invalidArgument("a transaction takes no \(command.kind); read a key instead")
-    }
-    if let id = command.subjects.droppedDatabase { unreadable[id] = .unknownDatabase(.id(id)) }
-    if case .undrop(.database(let id), _) = command {
-      unreadable[id] = Refusals.invalidArgument(
-        "the transaction brings database \(id) back; read its keys in a later one")
-    }
-    try noteStep(command, at: reads.steps.count)
+  private static func refusal(of command: Command) -> ClusterError {
+    Refusals.invalidArgument("a transaction takes no \(command.kind); read a key instead")
   }
 
   private mutating func noteStep(_ command: Command, at place: Int) throws(ClusterError) {

@@ -10,6 +10,7 @@ struct CheckCondition: CatalogCommand {
   var levels: CommandLevels { .since(condition.level) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .reads(condition.scope) }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
 
   var fields: JSONFields {

@@ -74,6 +74,16 @@ public struct StateCondition: Hashable, Sendable {
     return Self(.range(range, count: count, highest: highestIndex))
   }
 
+  /// The part of the state that decides whether it holds.
+  var scope: ReadScope {
+    switch fact {
+    case .key(let key, _): .keys(.key(key))
+    case .prefix(let prefix, _, _): .keys(.prefix(prefix))
+    case .range(let range, _, _): .keys(.range(range))
+    case .database, .table: .catalog
+    }
+  }
+
   /// The feature level from which on a batch can have it.
   package var level: FeatureLevel {
     if case .range = fact { .checksRanges } else { .checksConditions }

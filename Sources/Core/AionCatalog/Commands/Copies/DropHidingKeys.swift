@@ -16,6 +16,7 @@ struct DropHidingKeys: CatalogCommand {
   var levels: CommandLevels { .since(.hidesKeys) }
   var proposer: Proposer { drop.proposer }
   var hazards: [Hazard] { drop.hazards }
+  var keys: CommandKeys { drop.keys }
   var subjects: CommandSubjects { drop.subjects }
   var fields: JSONFields { ["database": .identity(id), "until": .described(until)] }
 

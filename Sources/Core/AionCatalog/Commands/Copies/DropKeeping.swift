@@ -13,6 +13,7 @@ struct DropKeeping: CatalogCommand {
   var levels: CommandLevels { .since(.keepsCopies) }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { target.table == nil ? [.shadowedTables(in: target.database)] : [] }
+  var keys: CommandKeys { target.table == nil ? .dropsDatabase(target.database) : .catalog }
   var subjects: CommandSubjects {
     .init(replicas: target.table.map { .removedTable($0) } ?? .removedDatabase(target.database))
   }

@@ -11,6 +11,7 @@ struct Purge: CatalogCommand {
   var levels: CommandLevels { .since(.keepsCopies) }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { target.table == nil ? .purgesDatabase(target.database) : .catalog }
   var subjects: CommandSubjects {
     .init(database: target.database, table: target.table, kept: target)
   }

@@ -15,6 +15,7 @@ struct RebuildCopy: CatalogCommand {
   var levels: CommandLevels { .since(.keepsCopies) }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [.rebuild(key, on: node, isForced: isForced)] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(nodes: [node], replicas: .stepped(key)) }
   var fields: JSONFields {
     ["shard": .described(key), "node": .text(node.name), "force": .flag(isForced)]

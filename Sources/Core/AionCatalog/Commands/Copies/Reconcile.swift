@@ -12,6 +12,9 @@ struct Reconcile: CatalogCommand {
   var levels: CommandLevels { .since(step.level) }
   var proposer: Proposer { .leader }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys {
+    if case .expire(.database(let id), _) = step.action { .purgesDatabase(id) } else { .catalog }
+  }
   var subjects: CommandSubjects { step.subjects }
   var fields: JSONFields {
     [

@@ -15,6 +15,7 @@ struct Undrop: CatalogCommand {
     guard case .database(let id) = target else { return [] }
     return [.returningDatabase(id)] + (name.map { [.databaseName($0, of: id)] } ?? [])
   }
+  var keys: CommandKeys { target.table == nil ? .undropsDatabase(target.database) : .catalog }
   var subjects: CommandSubjects {
     target.table == nil
       ? .init(newDatabase: target.database, databaseName: name, kept: target)

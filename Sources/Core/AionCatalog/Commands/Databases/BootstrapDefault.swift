@@ -10,6 +10,7 @@ struct BootstrapDefault: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(newDatabase: .default, named: (ClusterRoleDescriptor.self, owner))
   }

@@ -12,6 +12,7 @@ struct CreateDatabase: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [.databaseName(request.name, of: nil)] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(databaseName: request.name, named: (ClusterRoleDescriptor.self, request.owner))
   }

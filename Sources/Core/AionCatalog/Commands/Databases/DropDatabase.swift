@@ -10,6 +10,7 @@ struct DropDatabase: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [.finalDrop(.database(id))] }
+  var keys: CommandKeys { .dropsDatabase(id) }
   var subjects: CommandSubjects { .init(replicas: .removedDatabase(id)) }
   var fields: JSONFields { ["database": .identity(id)] }
 

@@ -10,6 +10,7 @@ struct DropIdleDatabase: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { drop.hazards }
+  var keys: CommandKeys { drop.keys }
   var subjects: CommandSubjects { drop.subjects }
   var fields: JSONFields { drop.fields }
 

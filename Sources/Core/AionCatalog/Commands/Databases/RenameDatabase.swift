@@ -11,6 +11,7 @@ struct RenameDatabase: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [.databaseName(name, of: id)] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(database: id, databaseName: name) }
   var fields: JSONFields { ["database": .identity(id), "to": .text(name)] }
 

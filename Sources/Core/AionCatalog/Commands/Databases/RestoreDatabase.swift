@@ -11,6 +11,7 @@ struct RestoreDatabase: CatalogCommand {
 
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(
       newDatabase: database.id, databaseName: database.name,

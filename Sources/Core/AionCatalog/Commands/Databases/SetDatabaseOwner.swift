@@ -11,6 +11,7 @@ struct SetDatabaseOwner: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(database: id, named: (ClusterRoleDescriptor.self, owner)) }
   var fields: JSONFields { ["database": .identity(id), "to": .text(owner)] }
 

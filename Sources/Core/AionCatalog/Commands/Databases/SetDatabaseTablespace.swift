@@ -11,6 +11,7 @@ struct SetDatabaseTablespace: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(database: id) }
   var fields: JSONFields { ["database": .identity(id), "to": .identity(tablespace)] }
 

@@ -12,6 +12,7 @@ struct ApplyOnce: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .bookkeeping }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { ["key": .text(key.escaped), "fingerprint": .unsigned(fingerprint)] }
 

@@ -20,6 +20,7 @@ struct ClaimKey: CatalogCommand {
   var levels: CommandLevels { .since(.timesKeys) }
   var proposer: Proposer { .leader }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .bookkeeping }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields {
     [

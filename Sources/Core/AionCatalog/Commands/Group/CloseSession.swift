@@ -10,6 +10,7 @@ struct CloseSession: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .bookkeeping }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { ["session": .identity(session)] }
 

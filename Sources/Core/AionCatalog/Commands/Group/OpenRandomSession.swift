@@ -14,6 +14,7 @@ struct OpenRandomSession: CatalogCommand {
   /// The member that a client calls draws the ids that have an owner, and passes them on.
   var proposer: Proposer { session.owner == 0 ? .leader : .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .bookkeeping }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { ["session": .identity(session)] }
 

@@ -9,6 +9,7 @@ struct OpenSession: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .bookkeeping }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { [:] }
 

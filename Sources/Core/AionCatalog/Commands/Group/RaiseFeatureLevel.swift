@@ -11,6 +11,7 @@ struct RaiseFeatureLevel: CatalogCommand {
   var levels: CommandLevels { CommandLevels(needed: .first, known: max(level, 1)) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { ["to": .identity(level)] }
 

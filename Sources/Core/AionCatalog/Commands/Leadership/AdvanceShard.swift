@@ -21,6 +21,7 @@ struct AdvanceShard: CatalogCommand {
   var levels: CommandLevels { .since(step.action.level) }
   var proposer: Proposer { .leader }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(nodes: step.nodes, replicas: .stepped(step.shard)) }
 
   var fields: JSONFields {

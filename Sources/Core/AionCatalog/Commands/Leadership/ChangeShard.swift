@@ -22,6 +22,7 @@ struct ChangeShard: CatalogCommand {
     case .survivor: [.force(key)]
     }
   }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     switch goal {
     case .leader(let node): .init(nodes: [node], replicas: .stepped(key))

@@ -9,6 +9,7 @@ struct ConfirmRestore: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .leader }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { [:] }
 

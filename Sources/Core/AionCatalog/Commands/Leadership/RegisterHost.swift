@@ -28,6 +28,7 @@ struct RegisterHost: CatalogCommand {
   var levels: CommandLevels { .since(host.traits == nil ? 2 : .keepsCopies) }
   var proposer: Proposer { .leader }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(registeredNode: host.node) }
 
   var fields: JSONFields {

@@ -16,6 +16,7 @@ struct ReserveStop: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { limit == nil ? .client : .leader }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(nodes: nodes) }
 
   var fields: JSONFields {

@@ -16,17 +16,17 @@ extension ClusterSnapshot {
     var growth = 0
     for place in writes.indices {
       let target: MetadataTarget
-      switch writes[place] {
-      case .putMetadata(let key, let value, let database, let expected):
-        target = MetadataTarget(key, in: database, expecting: expected)
+      switch writes[place].keys {
+      case .writes(.put(let key, let value, let expected)):
+        target = MetadataTarget(key: key, expected: expected)
         let put = PutMetadata(target: target, value: value)
         guard (try? put.checkLengths()) != nil else { return true }
         growth += put.length
-      case .deleteMetadata(let key, let database, let expected):
-        target = MetadataTarget(key, in: database, expecting: expected)
-      case .deleteMetadataPrefix(let prefix, let database):
-        target = MetadataTarget(prefix, in: database, expecting: nil)
-      default: return true
+      case .writes(.delete(let key, let expected)):
+        target = MetadataTarget(key: key, expected: expected)
+      case .writes(.deleteAll(let prefix)): target = MetadataTarget(key: prefix, expected: nil)
+      case .bookkeeping, .catalog, .reads, .dropsDatabase, .undropsDatabase, .purgesDatabase:
+        return true
       }
       guard accepts(target, after: writes[..<place]) else { return true }
     }
@@ -45,10 +45,7 @@ extension ClusterSnapshot {
 
 extension Command {
   fileprivate func mayChange(_ key: MetadataKey) -> Bool {
-    switch self {
-    case .putMetadata(let own, _, let database, _), .deleteMetadata(let own, let database, _):
-      key == MetadataKey(database: database, bytes: own)
-    default: true
-    }
+    guard case .writes(let write) = keys, case .key(let own) = write.span else { return true }
+    return key == own
   }
 }

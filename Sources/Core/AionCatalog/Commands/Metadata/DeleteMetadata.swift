@@ -10,6 +10,7 @@ struct DeleteMetadata: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .ofMetadata(in: target.key.database) }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .writes(.delete(target.key, expecting: target.expected)) }
   var subjects: CommandSubjects { target.key.subjects }
 
   var fields: JSONFields {

@@ -10,6 +10,7 @@ struct DeleteMetadataPrefix: CatalogCommand {
   var levels: CommandLevels { .since(.checksConditions) }
   var proposer: Proposer { .ofMetadata(in: prefix.database) }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .writes(.deleteAll(under: prefix)) }
   var subjects: CommandSubjects { prefix.subjects }
 
   var fields: JSONFields {

@@ -14,6 +14,7 @@ struct PutMetadata: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .ofMetadata(in: target.key.database) }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .writes(.put(target.key, value: value, expecting: target.expected)) }
   var subjects: CommandSubjects { target.key.subjects }
 
   var fields: JSONFields {

@@ -10,6 +10,7 @@ struct SetMetadataRoom: CatalogCommand {
   var levels: CommandLevels { .since(.setsRoom) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { ["to": .number(Int64(room.bytes))] }
 

@@ -11,6 +11,7 @@ struct BarNode: CatalogCommand {
   var levels: CommandLevels { .since(.keepsCopies) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [.removal(id, mayReturn: false)] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name)] }
 

@@ -11,6 +11,7 @@ struct ExpireNode: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name), "registration": .identity(registration)] }
 

@@ -11,6 +11,7 @@ struct MarkNode: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { isLive ? [] : [.lostVoters(on: id)] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name), "live": .flag(isLive)] }
 

@@ -14,6 +14,7 @@ struct RegisterNode: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(registeredNode: id) }
 
   var fields: JSONFields {

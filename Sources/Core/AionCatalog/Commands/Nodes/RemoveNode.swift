@@ -10,6 +10,7 @@ struct RemoveNode: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [.removal(id, mayReturn: true)] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(nodes: [id]) }
   var fields: JSONFields { ["node": .text(id.name)] }
 

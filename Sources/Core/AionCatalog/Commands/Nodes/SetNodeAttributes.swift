@@ -12,6 +12,7 @@ struct SetNodeAttributes: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { attributes.isEmpty ? [] : [.attributes(attributes, of: id)] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(registeredNode: id, movesNoVersion: true) }
 
   var fields: JSONFields {

@@ -10,6 +10,7 @@ struct UpsertNode: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [.nodeAddress(node)] + (node.isLive ? [] : [.heldDown(node.id)]) }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(registeredNode: node.id) }
   var fields: JSONFields { node.properties }
 

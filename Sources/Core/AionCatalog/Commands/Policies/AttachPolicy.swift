@@ -12,6 +12,7 @@ struct AttachPolicy: CatalogCommand {
 
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [.oneCopyByPolicy] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(
       database: database, table: table, named: name.map { (PlacementPolicy.self, $0) },

@@ -10,6 +10,7 @@ struct DropPolicy: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(named: (PlacementPolicy.self, name), movesNoVersion: true) }
   var fields: JSONFields { ["name": .text(name)] }
 

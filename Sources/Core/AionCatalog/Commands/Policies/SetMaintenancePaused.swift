@@ -10,6 +10,7 @@ struct SetMaintenancePaused: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(movesNoVersion: true) }
   var fields: JSONFields { ["to": .flag(isPaused)] }
 

@@ -11,6 +11,7 @@ struct SetPolicy: CatalogCommand {
 
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [.unmetPolicy(policy)] + (policy.voters == 1 ? [.oneCopyByPolicy] : []) }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(named: (PlacementPolicy.self, policy.name), movesNoVersion: true)
   }

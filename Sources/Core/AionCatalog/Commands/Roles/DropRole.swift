@@ -10,6 +10,7 @@ struct DropRole: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(named: (ClusterRoleDescriptor.self, name)) }
   var fields: JSONFields { ["name": .text(name)] }
 

@@ -10,6 +10,7 @@ struct DropUnusedRole: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { drop.subjects }
   var fields: JSONFields { drop.fields }
 

@@ -10,6 +10,7 @@ struct UpsertRole: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(named: (ClusterRoleDescriptor.self, role.name)) }
   var fields: JSONFields { role.properties }
 

@@ -10,6 +10,7 @@ struct RemoveShard: CatalogCommand {
   var levels: CommandLevels { .since(1) }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(replicas: .removed(key)) }
   var fields: JSONFields { ["shard": .described(key)] }
 

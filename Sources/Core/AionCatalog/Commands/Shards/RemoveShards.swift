@@ -10,6 +10,7 @@ struct RemoveShards: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(replicas: .removedTable(table)) }
   var fields: JSONFields { ["table": .described(table)] }
 

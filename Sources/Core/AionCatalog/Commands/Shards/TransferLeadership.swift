@@ -12,6 +12,7 @@ struct TransferLeadership: CatalogCommand {
   /// Recorded shards have no hosts, and must also fail over while a restore is not confirmed.
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(replicas: .led(key, by: node)) }
   var fields: JSONFields { ["shard": .described(key), "to": .text(node.name)] }
 

@@ -13,6 +13,7 @@ struct UpdatePlacement: CatalogCommand {
   /// Recorded shards have no hosts, and must also fail over while a restore is not confirmed.
   var proposer: Proposer { .client }
   var hazards: [Hazard] { placements.count == 1 ? [.oneCopy(key)] : [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(replicas: .placed(key, placements, expected: expected)) }
 
   var fields: JSONFields {

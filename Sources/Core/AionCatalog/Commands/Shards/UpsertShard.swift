@@ -18,6 +18,7 @@ struct UpsertShard: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { shard.placements.count == 1 ? [.oneCopy(shard.key)] : [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(replicas: .placed(shard.key, shard.placements)) }
 
   var fields: JSONFields {

@@ -13,6 +13,7 @@ struct CreateTable: CatalogCommand {
 
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { subjects.table.map { [.reusedTable($0)] } ?? [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(
       database: request.database,

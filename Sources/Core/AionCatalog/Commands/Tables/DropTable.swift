@@ -10,6 +10,7 @@ struct DropTable: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [.finalDrop(.table(key))] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(replicas: .removedTable(key)) }
   var fields: JSONFields { ["table": .described(key)] }
 

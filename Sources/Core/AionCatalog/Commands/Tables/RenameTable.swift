@@ -12,6 +12,7 @@ struct RenameTable: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(database: key.database, table: key) }
 
   var fields: JSONFields {

@@ -11,6 +11,7 @@ struct SplitShard: CatalogCommand {
   var levels: CommandLevels { .since(2) }
   var proposer: Proposer { .clientOnceConfirmed }
   var hazards: [Hazard] { [.split(key)] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(replicas: .split(key)) }
   var fields: JSONFields { ["shard": .described(key), "at": .described(point?.hexadecimal)] }
 

@@ -10,6 +10,7 @@ struct AllocateReadSnapshot: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init(shards: shards) }
   var fields: JSONFields { ["shards": .shards(shards)] }
 

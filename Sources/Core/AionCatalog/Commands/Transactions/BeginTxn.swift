@@ -11,6 +11,7 @@ struct BeginTxn: CatalogCommand {
 
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     guard case .multiShardWrite(let coordinator, let shards) = scope else {
       return .init(shards: scope.shards)

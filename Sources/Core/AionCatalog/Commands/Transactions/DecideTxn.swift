@@ -11,6 +11,7 @@ struct DecideTxn: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { ["txn": .identity(txn), "decision": .described(decision)] }
 

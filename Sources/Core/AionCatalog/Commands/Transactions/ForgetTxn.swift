@@ -10,6 +10,7 @@ struct ForgetTxn: CatalogCommand {
   var levels: CommandLevels { .first }
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects { .init() }
   var fields: JSONFields { ["txn": .identity(txn)] }
 

@@ -12,6 +12,7 @@ struct PrepareTxn: CatalogCommand {
 
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(nodes: participants.compactMap(\.leader), shards: participants.map(\.shard))
   }

@@ -13,6 +13,7 @@ struct StartTxn: CatalogCommand {
 
   var proposer: Proposer { .client }
   var hazards: [Hazard] { [] }
+  var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(nodes: begin.subjects.nodes + [coordinator], shards: begin.scope.shards)
   }
