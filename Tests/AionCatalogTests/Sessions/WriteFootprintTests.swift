@@ -39,4 +39,12 @@ struct WriteFootprintTests {
     }
     #expect(spared > 0)
   }
+
+  @Test("The use of the room waits for a put under any prefix, and a listing of roles does not")
+  func queries() {
+    let footprint = WriteFootprint(of: [.putMetadata([1], value: [])])
+    let usage = MetadataUsageQuery(prefix: MetadataKey(database: .cluster, bytes: [2]))
+    #expect(footprint.affects(usage.scope))
+    #expect(!footprint.affects(RoleListing().scope))
+  }
 }

@@ -17,6 +17,8 @@ package struct AttributeQuery: RecordQuery {
 
   package func encode(into writer: inout WireWriter) { writer.string(1, node?.name ?? "") }
 
+  package var scope: ReadScope { .catalog }
+
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [NodeAttributes] {
     guard let node else { return state.nodeAttributeRecords.elements.map(\.value.record) }
     return [state.nodeAttributeRecords[node]?.record].compactMap(\.self)

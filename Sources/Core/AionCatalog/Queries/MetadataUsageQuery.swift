@@ -28,6 +28,9 @@ package struct MetadataUsageQuery: StateQuery {
     }
   }
 
+  /// The length counts every key, and the catalog has the databases and the room.
+  package var scope: ReadScope { .anything }
+
   package init(prefix: MetadataKey) { self.prefix = prefix }
 
   package func answer(from state: ClusterSnapshot) -> Answer {

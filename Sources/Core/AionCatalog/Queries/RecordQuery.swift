@@ -36,6 +36,8 @@ package enum TableQuery: RecordQuery {
   case key(TableKey)
   case named(String, schema: String, in: DatabaseID)
 
+  package var scope: ReadScope { .catalog }
+
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [TableDescriptor] {
     switch self {
     case .all(let database): state.tables(in: database)
@@ -74,6 +76,8 @@ package struct PolicyQuery: RecordList {
 
   package init() {}
 
+  package var scope: ReadScope { .catalog }
+
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [PlacementPolicy] {
     state.policies()
   }
@@ -89,6 +93,8 @@ package struct LeadershipQuery: RecordQuery {
   package init(_ question: MessageFields) throws(WireError) { shard = try ShardKey(question) }
   package func encode(into writer: inout WireWriter) { shard.encode(into: &writer) }
 
+  package var scope: ReadScope { .catalog }
+
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [ShardLeadership] {
     [state.leadershipRecords[shard]?.record].compactMap(\.self)
   }
@@ -100,6 +106,8 @@ package struct SealQuery: RecordList {
   package static let name = "seals"
 
   package init() {}
+
+  package var scope: ReadScope { .catalog }
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [ShardLeadership] {
     state.shardChanges().filter { $0.seal != nil }
@@ -113,6 +121,8 @@ package struct KeptQuery: RecordList {
 
   package init() {}
 
+  package var scope: ReadScope { .catalog }
+
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [KeptRecord] {
     state.keptObjects()
   }
@@ -124,6 +134,8 @@ package struct HostQuery: RecordList {
   package static let name = "host records"
 
   package init() {}
+
+  package var scope: ReadScope { .catalog }
 
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> [HostRecord] {
     state.hostRecords.elements.map(\.value.record)

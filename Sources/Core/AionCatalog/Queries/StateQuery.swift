@@ -16,6 +16,8 @@ package protocol StateQuery: Sendable {
   /// Whether the answer takes only a few lookups, so that the thread of a connection can make it.
   var isBrief: Bool { get }
 
+  /// What the answer depends on. The query waits for the unsettled writes that could change that.
+  /// The role `keys` may ask it only if these are keys under that role's prefixes.
   var scope: ReadScope { get }
 
   /// It is sent beside the question.
@@ -37,7 +39,6 @@ package protocol StateQuery: Sendable {
 
 extension StateQuery {
   package var isBrief: Bool { false }
-  package var scope: ReadScope { .catalog }
   package var pin: StatePin? { nil }
   package func isLast(_ answer: Answer) -> Bool { false }
 }

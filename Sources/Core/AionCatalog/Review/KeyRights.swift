@@ -84,11 +84,11 @@ extension KeyRights {
 
   package func check(_ query: some StateQuery) throws(ClusterError) {
     if let read = query as? CheckedRead { return try check(transaction: read) }
-    guard query is MetadataQuery || query is RangeQuery || query is CountQuery else {
+    switch query.scope {
+    case .keys(let span): try check(read: span)
+    case .nothing, .catalog, .anything, .transaction:
       throw refusal(to: "ask for \"\(type(of: query).name)\"")
     }
-    guard case .keys(let span) = query.scope else { throw refusal(to: "read the catalog") }
-    try check(read: span)
   }
 
   private func check(transaction read: CheckedRead) throws(ClusterError) {

@@ -22,5 +22,7 @@ package struct DatabaseListing: CatalogListing {
 
   package init() {}
 
+  package var scope: ReadScope { .catalog }
+
   package func records(in state: ClusterSnapshot) -> [DatabaseDescriptor] { state.databases() }
 }

@@ -37,6 +37,8 @@ package struct NodeListing: CatalogListing {
     }
   }
 
+  package var scope: ReadScope { .catalog }
+
   package func records(in state: ClusterSnapshot) -> [Record] {
     state.nodes().map { ($0, state.replicaCounts(on: $0.id)) }
   }

@@ -19,5 +19,7 @@ package struct RoleListing: CatalogListing {
 
   package init() {}
 
+  package var scope: ReadScope { .catalog }
+
   package func records(in state: ClusterSnapshot) -> [ClusterRoleDescriptor] { state.roles() }
 }

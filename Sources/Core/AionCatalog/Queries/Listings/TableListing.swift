@@ -25,6 +25,8 @@ package struct TableListing: CatalogListing {
   package init(_ question: MessageFields) throws(WireError) { query = try TableQuery(question) }
   package func encode(into writer: inout WireWriter) { query.encode(into: &writer) }
 
+  package var scope: ReadScope { .catalog }
+
   package func records(in state: ClusterSnapshot) -> [Record] {
     ((try? query.answer(from: state)) ?? []).map { table in
       (

@@ -25,6 +25,8 @@ package struct TransactionListing: CatalogListing {
   package init() {}
   package init(isUndecidedOnly: Bool) { self.isUndecidedOnly = isUndecidedOnly }
 
+  package var scope: ReadScope { .catalog }
+
   package func records(in state: ClusterSnapshot) -> [Record] {
     (isUndecidedOnly ? state.undecided() : state.transactions()).map {
       ($0, state.start(of: $0.id), !$0.status.isDecided && state.hasLostCoordinator($0.id))
