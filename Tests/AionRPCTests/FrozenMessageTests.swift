@@ -55,11 +55,21 @@ struct FrozenMessageTests {
     read.conditions = [.metadata([4], hasIndex: 5)]
     read.checkedAt = 6
     read.steps = [.dropRole(name: "anna")]
-    read.subject = StateCondition(.prefix(key, count: 7, highest: 8))
-    read.after = [9]
+    // The frozen subject has an expected count and index, which members ignore.
+    let frozen = ExtendedRead(read: read) { writer in
+      writer.message(4) { condition in
+        condition.message(2) { prefix in
+          prefix.varint(1, key.database.rawValue)
+          prefix.bytes(2, key.bytes)
+          prefix.alwaysVarint(3, 8)
+          prefix.sint(4, 7)
+        }
+      }
+      writer.bytes(5, [9])
+    }
     let filters: [ChangeFilter] = [.table(TableKey(database: 10, relation: 11)), .node("a")]
     let samples = [
-      QueryRequest(read, .local(atLeast: 12)).encoded(),
+      QueryRequest(frozen, .local(atLeast: 12)).encoded(),
       QueryRequest(MetadataQuery(key: key), .linearizable).encoded(),
       WatchRequest(.entries(prefix: [13], 14), from: 15).encoded(),
       WatchRequest(.batches(filters), from: 16).encoded(),
@@ -76,13 +86,18 @@ struct FrozenMessageTests {
     var read = CheckedRead()
     read.conditions = [6, nil].map { StateCondition(.range(range, count: 7, highest: $0)) }
     read.checkedAt = 8
-    read.listing = listing
-    read.counted = [range]
+    read.subject = .listing(listing)
     read.pin = StatePin(ticket: 9, index: nil)
+    // The frozen request has two subjects, to show the fields of both.
+    let frozen = ExtendedRead(read: read) { writer in
+      var counting = CheckedRead()
+      counting.subject = .counts([range])
+      counting.encode(into: &writer)
+    }
     listing.pin = StatePin(ticket: 10, index: 11)
     let usage = MetadataUsageQuery(prefix: MetadataKey(database: 12, bytes: [13]))
     let samples = [
-      QueryRequest(read, .linearizable), QueryRequest(listing, .local(atLeast: 11)),
+      QueryRequest(frozen, .linearizable), QueryRequest(listing, .local(atLeast: 11)),
       QueryRequest(CountQuery(of: range), .linearizable), QueryRequest(usage, .linearizable),
     ]
     _ = try check(bytes: samples.map { $0.encoded() }, as: "Operation", in: "requests", of: "0.7.0")
@@ -115,5 +130,38 @@ struct FrozenMessageTests {
     #expect(paragraphs.count == frozen.count)
     for (today, released) in zip(paragraphs, frozen) { #expect(today == released) }
     return frozen.map { Array(Data(base64Encoded: String($0.prefix { $0 != "\n" })) ?? Data()) }
+  }
+}
+
+/// A `CheckedRead` with further fields behind its own.
+private struct ExtendedRead: StateQuery {
+  static let name = CheckedRead.name
+  let read: CheckedRead
+  let extend: @Sendable (inout WireWriter) -> Void
+
+  var scope: ReadScope { read.scope }
+  var pin: StatePin? { read.pin }
+
+  func answer(from state: ClusterSnapshot) throws(ClusterError) -> CheckedRead.Answer {
+    try read.answer(from: state)
+  }
+
+  func encode(into writer: inout WireWriter) {
+    read.encode(into: &writer)
+    extend(&writer)
+  }
+
+  static func encode(_ answer: CheckedRead.Answer, into writer: inout WireWriter) {
+    CheckedRead.encode(answer, into: &writer)
+  }
+
+  static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> CheckedRead.Answer {
+    try CheckedRead.decodeAnswer(answer)
+  }
+}
+
+extension ExtendedRead {
+  init(_ question: MessageFields) throws(WireError) {
+    self.init(read: try CheckedRead(question)) { _ in }
   }
 }

@@ -109,9 +109,10 @@ struct KeyRightsTests {
     let foreign = MetadataKey(database: .cluster, bytes: bytes("p"))
     let parts: [(inout CheckedRead, MetadataKey) -> Void] = [
       { $0.conditions = [StateCondition(.key($1, index: 0))] },
-      { $0.subject = StateCondition(.prefix($1, count: 0, highest: 0)) },
-      { $0.listing = RangeQuery(MetadataRange(under: $1)) },
-      { $0.counted = [MetadataRange(under: own), MetadataRange(under: $1)] },
+      { $0.subject = .key($1) },
+      { $0.subject = .prefix($1, after: nil) },
+      { $0.subject = .listing(RangeQuery(MetadataRange(under: $1))) },
+      { $0.subject = .counts([MetadataRange(under: own), MetadataRange(under: $1)]) },
     ]
     func queries(of key: MetadataKey) -> [any StateQuery] {
       let range = MetadataRange(under: key)

@@ -14,15 +14,23 @@ package struct CheckedRead: StateQuery {
   package var checkedAt: LogIndex?
   /// The transaction's commands on the catalog, and its reads of the catalog, in their order.
   package var steps: [Command] = []
-  /// Names what to read; its expected value is ignored. Nil only checks the earlier reads.
-  package var subject: StateCondition?
-  /// For a further page of a prefix.
-  package var after: [UInt8]?
-  /// In place of a subject. The reader makes the condition, because it knows how far it has looked.
-  package var listing: RangeQuery?
-  /// In place of a subject: ranges of one database to count, the widest first.
-  package var counted: [MetadataRange] = []
+  package var subject = Subject.nothing
   package var pin: StatePin?
+
+  /// What to read.
+  package enum Subject: Sendable {
+    /// It only checks the earlier reads.
+    case nothing
+    case key(MetadataKey)
+    /// One page of the keys under a prefix. For a further page, `after` is the last key so far.
+    case prefix(MetadataKey, after: [UInt8]?)
+    /// One page of a range. The reader makes the condition, because it knows how far it has looked.
+    case listing(RangeQuery)
+    /// The numbers of keys in ranges of one database. The first range contains the others.
+    case counts([MetadataRange])
+    case database(DatabaseReference)
+    case table(StateCondition.TableName)
+  }
 
   package struct Answer: Sendable {
     /// What the commit must check. For the catalog, it is also the result of the read.
@@ -30,7 +38,7 @@ package struct CheckedRead: StateQuery {
     package var page: MetadataPage
     /// The least feature level at which the commit would be applied.
     package let level: FeatureLevel
-    /// One for each of `counted`.
+    /// One for each range of `Subject.counts`.
     package var counts: [Int] = []
   }
 
@@ -39,14 +47,14 @@ package struct CheckedRead: StateQuery {
 
   package init() {}
 
-  private var range: MetadataRange? { listing?.range ?? counted.first }
-
+  /// Only that of the subject. The earlier reads have waited for their own scopes.
   package var scope: ReadScope {
-    switch subject?.fact {
-    case nil: range.map { .keys(.range($0)) } ?? .nothing
-    case .key(let key, _): .keys(.key(key))
-    case .prefix(let prefix, _, _): .keys(.prefix(prefix))
-    case .range(let range, _, _): .keys(.range(range))
+    switch subject {
+    case .nothing: .nothing
+    case .key(let key): .keys(.key(key))
+    case .prefix(let prefix, _): .keys(.prefix(prefix))
+    case .listing(let query): query.scope
+    case .counts(let ranges): ranges.first.map { .keys(.range($0)) } ?? .nothing
     case .database, .table: .catalog
     }
   }
@@ -55,13 +63,18 @@ package struct CheckedRead: StateQuery {
     func isKey(_ condition: StateCondition) -> Bool {
       if case .key = condition.fact { true } else { false }
     }
-    return steps.isEmpty && conditions.count <= 64 && conditions.allSatisfy(isKey)
-      && subject.map(isKey) ?? true && listing == nil && counted.count <= 1
+    guard steps.isEmpty, conditions.count <= 64, conditions.allSatisfy(isKey) else { return false }
+    return switch subject {
+    case .nothing, .key: true
+    case .counts(let ranges): ranges.count <= 1
+    case .prefix, .listing, .database, .table: false
+    }
   }
 
   /// - Throws: `Refusals.conditionFailed` for a conflict; the refusal of a step.
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> Answer {
-    try subject?.checkArguments()
+    let template = subject.template
+    try template?.checkArguments()
     if checkedAt != state.applied {
       var entries = 0
       for condition in conditions { try condition.check(in: state, entries: &entries) }
@@ -70,34 +83,56 @@ package struct CheckedRead: StateQuery {
     var answer = Answer(
       page: MetadataPage(entries: [], next: nil, index: state.applied),
       level: max(state.featureLevel, .floor))
-    var query: MetadataQuery?
-    switch subject?.fact {
-    case nil, .range: break
-    case .database, .table:
-      answer.condition = subject?.updated(to: future ?? state)
-      return answer
-    case .key(let key, _): query = MetadataQuery(key: key)
-    case .prefix(let prefix, _, _): query = MetadataQuery(prefix: prefix, after: after)
-    }
-    guard let database = query?.prefix.database ?? range?.database else { return answer }
-    if future?.hasMetadata(in: database) == true, !state.hasMetadata(in: database) {
+    if let future, case .keys(let span) = scope, future.hasMetadata(in: span.database),
+      !state.hasMetadata(in: span.database)
+    {
       // The transaction creates the database, so that has no entries of others.
-      answer.condition = StateCondition(.database(.id(database), is: nil))
-      answer.counts = counted.map { _ in 0 }
-    } else if let query {
-      answer.page = try query.answer(from: state)
-      if query.isExact {
-        let index = answer.page.entries.first?.index ?? .zero
-        answer.condition = StateCondition(.key(query.prefix, index: index))
-      } else if after == nil {
-        answer.condition = subject?.updated(to: state)
-      }
-    } else if let listing {
-      answer.page = try listing.answer(from: state)
-    } else {
-      for range in counted { answer.counts.append(try CountQuery(of: range).answer(from: state)) }
+      answer.condition = StateCondition(.database(.id(span.database), is: nil))
+      if case .counts(let ranges) = subject { answer.counts = ranges.map { _ in 0 } }
+      return answer
+    }
+    switch subject {
+    case .nothing: break
+    case .key(let key):
+      answer.page = try MetadataQuery(key: key).answer(from: state)
+      answer.condition = StateCondition(.key(key, index: answer.page.entries.first?.index ?? .zero))
+    case .prefix(let prefix, let after):
+      answer.page = try MetadataQuery(prefix: prefix, after: after).answer(from: state)
+      if after == nil { answer.condition = template?.updated(to: state) }
+    case .listing(let query): answer.page = try query.answer(from: state)
+    case .counts(let ranges):
+      for range in ranges { answer.counts.append(try CountQuery(of: range).answer(from: state)) }
+    case .database, .table: answer.condition = template?.updated(to: future ?? state)
     }
     return answer
+  }
+}
+
+extension CheckedRead.Subject {
+  /// A condition on this subject, whose expected value means nothing. The wire names the subject by
+  /// it. Nil if the subject has no field on the wire, or a field of its own.
+  fileprivate var template: StateCondition? {
+    switch self {
+    case .nothing, .listing, .counts: nil
+    case .key(let key): StateCondition(.key(key, index: .zero))
+    case .prefix(let prefix, _): StateCondition(.prefix(prefix, count: 0, highest: .zero))
+    case .database(let reference): StateCondition(.database(reference, is: nil))
+    case .table(let name): StateCondition(.table(name, is: nil))
+    }
+  }
+
+  /// A request that has several of these fields reads only the first of them.
+  fileprivate init(
+    template: StateCondition?, after: [UInt8]?, listing: RangeQuery?, counted: [MetadataRange]
+  ) {
+    switch template?.fact {
+    case .key(let key, _): self = .key(key)
+    case .prefix(let prefix, _, _): self = .prefix(prefix, after: after)
+    case .database(let reference, _): self = .database(reference)
+    case .table(let name, _): self = .table(name)
+    case nil, .range:
+      self = listing.map(Self.listing) ?? (counted.isEmpty ? .nothing : .counts(counted))
+    }
   }
 }
 
@@ -106,15 +141,22 @@ extension CheckedRead {
     for condition in conditions { writer.message(1) { condition.encode(into: &$0) } }
     if let checkedAt { writer.alwaysVarint(2, checkedAt.rawValue) }
     for step in steps { writer.message(3) { step.encode(into: &$0) } }
-    if let subject { writer.message(4) { subject.encode(into: &$0) } }
-    if let after { writer.alwaysBytes(5, after) }
-    if let listing { writer.message(6) { listing.encode(into: &$0) } }
-    for range in counted { writer.message(7) { range.encode(into: &$0) } }
+    if let template = subject.template { writer.message(4) { template.encode(into: &$0) } }
+    switch subject {
+    case .nothing, .key, .database, .table: break
+    case .prefix(_, let after): if let after { writer.alwaysBytes(5, after) }
+    case .listing(let query): writer.message(6) { query.encode(into: &$0) }
+    case .counts(let ranges): for range in ranges { writer.message(7) { range.encode(into: &$0) } }
+    }
   }
 
   package init(_ question: MessageFields) throws(WireError) {
     var reader = question.reader
     var names = NodeNames(storingAfter: 8)
+    var template: StateCondition?
+    var after: [UInt8]?
+    var listing: RangeQuery?
+    var counted: [MetadataRange] = []
     while let field = try reader.next() {
       switch field.number {
       case 1: conditions.append(try StateCondition(MessageFields(try reader.message(field))))
@@ -122,7 +164,7 @@ extension CheckedRead {
       case 3:
         var nested = try reader.message(field)
         steps.append(try Command(from: &nested, names: &names))
-      case 4: subject = try StateCondition(MessageFields(try reader.message(field)))
+      case 4: template = try StateCondition(MessageFields(try reader.message(field)))
       case 5: after = try reader.bytes(field)
       case 6: listing = try RangeQuery(MessageFields(try reader.message(field)))
       case 7: counted.append(try MetadataRange(MessageFields(try reader.message(field))))
@@ -132,6 +174,7 @@ extension CheckedRead {
         steps.count <= Self.mostSteps
       else { throw reader.outOfRange(field) }
     }
+    subject = Subject(template: template, after: after, listing: listing, counted: counted)
   }
 
   package static func encode(_ answer: Answer, into writer: inout WireWriter) {

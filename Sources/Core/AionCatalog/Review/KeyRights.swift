@@ -94,9 +94,11 @@ extension KeyRights {
   private func check(transaction read: CheckedRead) throws(ClusterError) {
     guard read.steps.isEmpty else { throw refusal(to: "use the catalog in a transaction") }
     for condition in read.conditions { try check(scope: condition.scope) }
-    if let subject = read.subject { try check(scope: subject.scope) }
-    if let listing = read.listing { try check(reading: listing.range) }
-    for range in read.counted { try check(reading: range) }
+    switch read.subject {
+    case .nothing, .key, .prefix, .listing, .database, .table: try check(scope: read.scope)
+    // The scope has only the first range, and a client may send others that are outside of it.
+    case .counts(let ranges): for range in ranges { try check(reading: range) }
+    }
   }
 
   /// Whole batches may have keys of others, so it gets only entries.

@@ -86,7 +86,7 @@ extension AtomicEdit {
   nonisolated(nonsending) public func database(
     named name: String
   ) async throws(ClusterError) -> DatabaseDescriptor? {
-    try await read(.database(.name(name), is: nil)).database
+    try await read(.database(.name(name))).database
   }
 
   /// The key of the table with this name; nil if there is none. The commit checks that the name
@@ -94,7 +94,7 @@ extension AtomicEdit {
   nonisolated(nonsending) public func tableKey(
     named name: String, in database: DatabaseID, schema: String = TableDescriptor.defaultSchema
   ) async throws(ClusterError) -> TableKey? {
-    let id = try await read(.table(.init(name, in: database, schema: schema), is: nil)).table
+    let id = try await read(.table(.init(name, in: database, schema: schema))).table
     return id.map { TableKey(database: database, relation: $0) }
   }
 
@@ -110,7 +110,7 @@ extension AtomicEdit {
       request.template = nil
     }
     let creation = Command.createDatabase(request, createdAt: source.plane.now)
-    let answer = try await read(.database(.name(request.name), is: nil), madeBy: creation)
+    let answer = try await read(.database(.name(request.name)), madeBy: creation)
     guard let created = answer.database else { preconditionFailure("\(creation) has no effect") }
     return created
   }
@@ -123,7 +123,7 @@ extension AtomicEdit {
     _ request: CreateTableRequest
   ) async throws(ClusterError) -> TableKey {
     let name = StateCondition.TableName(request.name, in: request.database, schema: request.schema)
-    let answer = try await read(.table(name, is: nil), madeBy: .createTable(request))
+    let answer = try await read(.table(name), madeBy: .createTable(request))
     guard let id = answer.table else { preconditionFailure("\(request.name) is not created") }
     return TableKey(database: request.database, relation: id)
   }
@@ -140,7 +140,7 @@ extension AtomicEdit {
       return draft.knownValue(of: key)
     }
     if let known { return known }
-    return try await read(.key(key, index: .zero)).page.entries.first?.value
+    return try await read(.key(key)).page.entries.first?.value
   }
 
   /// Unlike a range, a whole prefix has a condition at feature level 5.
@@ -150,7 +150,7 @@ extension AtomicEdit {
     try step { draft throws(ClusterError) in try draft.requireReadable(prefix.database) }
     var all = MetadataPage(entries: [], next: nil, index: .zero)
     repeat {
-      let page = try await read(.prefix(prefix, count: 0, highest: .zero), after: all.next).page
+      let page = try await read(.prefix(prefix, after: all.next)).page
       all.entries += page.entries
       all.next = page.next
     } while all.next != nil
@@ -191,10 +191,8 @@ extension AtomicEdit {
       return draft.writes.overlaying(MetadataPage(entries: [], next: nil, index: .zero), of: query)
     }
     let wider = draft.writes.widening(query)
-    return try await read {
-      $0.listing = wider
-    } noting: { draft, answer throws(ClusterError) in
-      try draft.note(answer, about: query)
+    return try await read(.listing(wider)) { draft, answer throws(ClusterError) in
+      try draft.note(answer, listing: query)
     }
   }
 
@@ -205,13 +203,7 @@ extension AtomicEdit {
     }
     guard replaced != [range] else { return puts }
     let unknown = ([range] + replaced).filter { draft.knownCount(of: $0) == nil }
-    if !unknown.isEmpty {
-      try await read {
-        $0.counted = unknown
-      } noting: { draft, answer throws(ClusterError) in
-        try draft.note(answer, counting: unknown)
-      }
-    }
+    if !unknown.isEmpty { _ = try await read(.counts(unknown)) }
     let counts = ([range] + replaced).compactMap(draft.knownCount)
     guard counts.count == replaced.count + 1 else {
       throw .other(sqlState: "08P01", message: "the member has not counted the keys")
@@ -220,30 +212,26 @@ extension AtomicEdit {
   }
 
   nonisolated(nonsending) private func read(
-    _ subject: StateCondition.Fact, after: [UInt8]? = nil, madeBy creation: Command? = nil
+    _ subject: CheckedRead.Subject, madeBy creation: Command? = nil
   ) async throws(ClusterError) -> CheckedRead.Answer {
-    try await read(madeBy: creation) { read in
-      read.subject = StateCondition(subject)
-      read.after = after
-    } noting: { draft, answer throws(ClusterError) in
+    try await read(subject, madeBy: creation) { draft, answer throws(ClusterError) in
       try draft.note(answer, about: subject)
       return answer
     }
   }
 
   nonisolated(nonsending) private func read<Found: Sendable>(
-    madeBy creation: Command? = nil, asking ask: (inout CheckedRead) -> Void,
+    _ subject: CheckedRead.Subject, madeBy creation: Command? = nil,
     noting note: (inout TransactionDraft, CheckedRead.Answer) throws(ClusterError) -> Found
   ) async throws(ClusterError) -> Found {
     await attempt.beginRead(isOwn: !isGuest)
     defer { attempt.endRead(isOwn: !isGuest) }
     var isPinned = false
-    var question = try step { draft throws(ClusterError) in
+    let question = try step { draft throws(ClusterError) in
       if let creation { try add(creation, to: &draft) }
       isPinned = !draft.hasWrites
-      return draft.beginRead()
+      return draft.beginRead(of: subject)
     }
-    ask(&question)
     let outcome: Result<CheckedRead.Answer, ClusterError>
     do {
       outcome = .success(try await source.answer(to: consume question, isPinned: isPinned))
@@ -266,7 +254,7 @@ extension AtomicEdit {
       try draft.requireReadable(key.database)
       return draft.writes.value(of: key)
     }
-    guard let own else { return try await read(.key(key, index: .zero)).page }
+    guard let own else { return try await read(.key(key)).page }
     let entry = own.map {
       MetadataEntry(database: key.database, key: key.bytes, value: $0, index: .zero)
     }

@@ -62,28 +62,34 @@ extension TransactionDraft {
   /// Nil if the range must be counted.
   func knownCount(of range: MetadataRange) -> Int? { counts[range] }
 
-  /// - Returns: The next read, still without a subject.
-  mutating func beginRead() -> CheckedRead {
+  /// - Returns: The question for this subject, with all earlier reads.
+  mutating func beginRead(of subject: CheckedRead.Subject) -> CheckedRead {
     placeOfRead = (commands.count, reads.steps.count)
-    return reads
+    var read = reads
+    read.subject = subject
+    return read
   }
 
   mutating func note(
-    _ answer: CheckedRead.Answer, about subject: StateCondition.Fact
+    _ answer: CheckedRead.Answer, about subject: CheckedRead.Subject
   ) throws(ClusterError) {
     reads.checkedAt = answer.page.index
-    guard let condition = answer.condition else { return }
     switch subject {
-    case .key(let key, _):
+    case .nothing: break
+    case .key(let key):
+      guard let condition = answer.condition else { return }
       fetched.set(key, to: answer.page.entries.first?.value)
       try makeRoom(for: key.bytes.count)
       if reads.conditions.isEmpty { reads.conditions.reserveCapacity(4) }
       reads.conditions.append(condition)
-    case .prefix(let prefix, _, _):
-      guard listedPrefixes.insert(prefix).inserted else { return }
+    case .prefix(let prefix, _):
+      guard let condition = answer.condition, listedPrefixes.insert(prefix).inserted else { return }
       try makeRoom(for: prefix.bytes.count)
       reads.conditions.append(condition)
-    case .range, .database, .table:
+    case .listing(let query): _ = try note(answer, listing: query)
+    case .counts(let ranges): try note(answer, counting: ranges)
+    case .database, .table:
+      guard let condition = answer.condition else { return }
       try noteStep(.check(condition), at: placeOfRead.step)
       commands.insert(.check(condition), at: placeOfRead.command)
     }
@@ -92,7 +98,7 @@ extension TransactionDraft {
   /// - Parameter query: As the transaction means it. The member may have been asked for more.
   /// - Returns: What the transaction sees. The commit checks the stored keys only that far.
   mutating func note(
-    _ answer: CheckedRead.Answer, about query: RangeQuery
+    _ answer: CheckedRead.Answer, listing query: RangeQuery
   ) throws(ClusterError) -> OwnWrites.Listed {
     reads.checkedAt = answer.page.index
     let listed = writes.overlaying(answer.page, of: query)
@@ -103,10 +109,9 @@ extension TransactionDraft {
     return listed
   }
 
-  mutating func note(
+  private mutating func note(
     _ answer: CheckedRead.Answer, counting ranges: [MetadataRange]
   ) throws(ClusterError) {
-    reads.checkedAt = answer.page.index
     for (range, count) in zip(ranges, answer.counts) {
       counts[range] = count
       try add(answer.condition ?? StateCondition(.range(range, count: count, highest: nil)))
