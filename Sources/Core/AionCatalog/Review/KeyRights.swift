@@ -54,49 +54,51 @@ extension KeyRights: CustomStringConvertible {
 // MARK: - Reads
 
 extension KeyRights {
-  package func check(reading key: MetadataKey) throws(ClusterError) {
-    guard Self.covers(readable, key) || Self.covers(writable, key) else {
-      throw refusal(to: "read \(key.words)")
-    }
-  }
+  package func check(reading key: MetadataKey) throws(ClusterError) { try check(read: .key(key)) }
 
   package func check(readingUnder prefix: MetadataKey) throws(ClusterError) {
-    guard covers(MetadataRange(under: prefix)) else {
-      throw refusal(to: "read \(prefix.wordsAsPrefix)")
-    }
+    try check(read: .prefix(prefix))
   }
 
   package func check(reading range: MetadataRange) throws(ClusterError) {
-    guard covers(range) else { throw refusal(to: "read \(range.words)") }
+    try check(read: .range(range))
   }
 
-  /// Its refusal or its success would tell of the keys that a condition names.
-  private func check(_ condition: StateCondition) throws(ClusterError) {
-    switch condition.fact {
-    case .key(let key, _): try check(reading: key)
-    case .prefix(let prefix, _, _): try check(readingUnder: prefix)
-    case .range(let range, _, _): try check(reading: range)
-    case .database, .table: throw refusal(to: "read the catalog")
+  private func check(read span: KeySpan) throws(ClusterError) {
+    let isAllowed =
+      switch span {
+      case .key(let key): Self.covers(readable, key) || Self.covers(writable, key)
+      case .prefix(let prefix): Self.covers(readable + writable, MetadataRange(under: prefix))
+      case .range(let range): Self.covers(readable + writable, range)
+      }
+    guard isAllowed else { throw refusal(to: "read \(span.words)") }
+  }
+
+  private func check(scope: ReadScope) throws(ClusterError) {
+    switch scope {
+    case .nothing: break
+    case .keys(let span): try check(read: span)
+    case .catalog, .anything, .transaction: throw refusal(to: "read the catalog")
     }
   }
 
   package func check(_ query: some StateQuery) throws(ClusterError) {
     if let read = query as? CheckedRead { return try check(transaction: read) }
-    guard query is MetadataQuery || query is RangeQuery || query is CountQuery else {
+    switch query.scope {
+    case .keys(let span): try check(read: span)
+    case .nothing, .catalog, .anything, .transaction:
       throw refusal(to: "ask for \"\(type(of: query).name)\"")
     }
-    if case .key(let key) = query.scope { return try check(reading: key) }
-    if case .prefix(let prefix) = query.scope { return try check(readingUnder: prefix) }
-    guard case .range(let range) = query.scope else { throw refusal(to: "read the catalog") }
-    try check(reading: range)
   }
 
   private func check(transaction read: CheckedRead) throws(ClusterError) {
     guard read.steps.isEmpty else { throw refusal(to: "use the catalog in a transaction") }
-    for condition in read.conditions { try check(condition) }
-    if let subject = read.subject { try check(subject) }
-    if let listing = read.listing { try check(reading: listing.range) }
-    for range in read.counted { try check(reading: range) }
+    for condition in read.conditions { try check(scope: condition.scope) }
+    switch read.subject {
+    case .nothing, .key, .prefix, .listing, .database, .table: try check(scope: read.scope)
+    // The scope has only the first range, and a client may send others that are outside of it.
+    case .counts(let ranges): for range in ranges { try check(reading: range) }
+    }
   }
 
   /// Whole batches may have keys of others, so it gets only entries.
@@ -112,10 +114,10 @@ extension KeyRights {
   }
 
   /// A range may span prefixes that adjoin, as a transaction joins two listings into one condition.
-  private func covers(_ range: MetadataRange) -> Bool {
+  private static func covers(_ prefixes: [[UInt8]], _ range: MetadataRange) -> Bool {
     guard range.database.isCluster else { return false }
     var rest = range
-    for prefix in (readable + writable).sorted(by: { $0.lexicographicallyPrecedes($1) })
+    for prefix in prefixes.sorted(by: { $0.lexicographicallyPrecedes($1) })
     where rest.start.starts(with: prefix) {
       guard let end = MetadataRange(under: MetadataKey(database: .cluster, bytes: prefix)).end
       else { return true }
@@ -152,27 +154,28 @@ extension KeyRights {
     return confined
   }
 
-  /// No switch: a command that is not named here is refused.
   private func check(_ command: Command) throws(ClusterError) {
-    if case .putMetadata(let key, _, let database, _) = command {
-      try check(writing: MetadataKey(database: database, bytes: key), \.words)
-    } else if case .deleteMetadata(let key, let database, _) = command {
-      try check(writing: MetadataKey(database: database, bytes: key), \.words)
-    } else if case .deleteMetadataPrefix(let prefix, let database) = command {
-      try check(writing: MetadataKey(database: database, bytes: prefix), \.wordsAsPrefix)
-    } else if case .check(let condition) = command {
-      try check(condition)
-    } else if case .closeSession(let session) = command {
+    switch command.keys {
+    case .writes(let write): try check(write: write.span)
+    // The refusal or the success of a condition would tell of the keys that it names.
+    case .reads(let scope): try check(scope: scope)
+    case .bookkeeping:
+      guard case .closeSession(let session) = command else {
+        throw refusal(to: "propose \(command.kind)")
+      }
       guard owns(session) else { throw refusal(to: "close the session of another client") }
-    } else {
+    case .catalog, .dropsDatabase, .undropsDatabase, .purgesDatabase:
       throw refusal(to: "propose \(command.kind)")
     }
   }
 
-  private func check(
-    writing key: MetadataKey, _ words: (MetadataKey) -> String
-  ) throws(ClusterError) {
-    guard Self.covers(writable, key) else { throw refusal(to: "write \(words(key))") }
+  private func check(write span: KeySpan) throws(ClusterError) {
+    let isAllowed =
+      switch span {
+      case .key(let key), .prefix(let key): Self.covers(writable, key)
+      case .range(let range): Self.covers(writable, range)
+      }
+    guard isAllowed else { throw refusal(to: "write \(span.words)") }
   }
 }
 

@@ -62,28 +62,34 @@ extension TransactionDraft {
   /// Nil if the range must be counted.
   func knownCount(of range: MetadataRange) -> Int? { counts[range] }
 
-  /// - Returns: The next read, still without a subject.
-  mutating func beginRead() -> CheckedRead {
+  /// - Returns: The question for this subject, with all earlier reads.
+  mutating func beginRead(of subject: CheckedRead.Subject) -> CheckedRead {
     placeOfRead = (commands.count, reads.steps.count)
-    return reads
+    var read = reads
+    read.subject = subject
+    return read
   }
 
   mutating func note(
-    _ answer: CheckedRead.Answer, about subject: StateCondition.Fact
+    _ answer: CheckedRead.Answer, about subject: CheckedRead.Subject
   ) throws(ClusterError) {
     reads.checkedAt = answer.page.index
-    guard let condition = answer.condition else { return }
     switch subject {
-    case .key(let key, _):
+    case .nothing: break
+    case .key(let key):
+      guard let condition = answer.condition else { return }
       fetched.set(key, to: answer.page.entries.first?.value)
       try makeRoom(for: key.bytes.count)
       if reads.conditions.isEmpty { reads.conditions.reserveCapacity(4) }
       reads.conditions.append(condition)
-    case .prefix(let prefix, _, _):
-      guard listedPrefixes.insert(prefix).inserted else { return }
+    case .prefix(let prefix, _):
+      guard let condition = answer.condition, listedPrefixes.insert(prefix).inserted else { return }
       try makeRoom(for: prefix.bytes.count)
       reads.conditions.append(condition)
-    case .range, .database, .table:
+    case .listing(let query): _ = try note(answer, listing: query)
+    case .counts(let ranges): try note(answer, counting: ranges)
+    case .database, .table:
+      guard let condition = answer.condition else { return }
       try noteStep(.check(condition), at: placeOfRead.step)
       commands.insert(.check(condition), at: placeOfRead.command)
     }
@@ -92,7 +98,7 @@ extension TransactionDraft {
   /// - Parameter query: As the transaction means it. The member may have been asked for more.
   /// - Returns: What the transaction sees. The commit checks the stored keys only that far.
   mutating func note(
-    _ answer: CheckedRead.Answer, about query: RangeQuery
+    _ answer: CheckedRead.Answer, listing query: RangeQuery
   ) throws(ClusterError) -> OwnWrites.Listed {
     reads.checkedAt = answer.page.index
     let listed = writes.overlaying(answer.page, of: query)
@@ -103,10 +109,9 @@ extension TransactionDraft {
     return listed
   }
 
-  mutating func note(
+  private mutating func note(
     _ answer: CheckedRead.Answer, counting ranges: [MetadataRange]
   ) throws(ClusterError) {
-    reads.checkedAt = answer.page.index
     for (range, count) in zip(ranges, answer.counts) {
       counts[range] = count
       try add(answer.condition ?? StateCondition(.range(range, count: count, highest: nil)))
@@ -158,14 +163,24 @@ extension StateCondition {
 
 extension TransactionDraft {
   mutating func add(_ command: Command) throws(ClusterError) {
-    if case .putMetadata(let key, let value, let database, _) = command {
-      try note(value, at: MetadataKey(database: database, bytes: key))
-    } else if case .deleteMetadata(let key, let database, _) = command {
-      try note(nil, at: MetadataKey(database: database, bytes: key))
-    } else if case .deleteMetadataPrefix(let prefix, let database) = command {
-      try noteDeletion(of: MetadataKey(database: database, bytes: prefix))
-    } else {
-      try noteChangeOfCatalog(by: command)
+    switch command.keys {
+    case .writes(.put(let key, let value, _)): try note(value, at: key)
+    case .writes(.delete(let key, _)): try note(nil, at: key)
+    case .writes(.deleteAll(let prefix)): try noteDeletion(of: prefix)
+    // A failed condition would count as a conflict.
+    case .reads: throw Self.refusal(of: command)
+    case .bookkeeping:
+      // A batch that is skipped for its idempotency key would count as a commit.
+      guard command.idempotencyKey == nil else { throw Self.refusal(of: command) }
+      try noteStep(command, at: reads.steps.count)
+    case .catalog, .purgesDatabase: try noteStep(command, at: reads.steps.count)
+    case .dropsDatabase(let id):
+      unreadable[id] = .unknownDatabase(.id(id))
+      try noteStep(command, at: reads.steps.count)
+    case .undropsDatabase(let id):
+      unreadable[id] = Refusals.invalidArgument(
+        "the transaction brings database \(id) back; read its keys in a later one")
+      try noteStep(command, at: reads.steps.count)
     }
     if commands.isEmpty { commands.reserveCapacity(4) }
     commands.append(command)
@@ -187,17 +202,8 @@ extension TransactionDraft {
     readValues.forget(MetadataRange(under: prefix))
   }
 
-  private mutating func noteChangeOfCatalog(by command: Command) throws(ClusterError) {
-    // A failed condition would count as a conflict, and a skipped batch as a commit.
-    guard command.idempotencyKey == nil, !command.isCondition else {
-      throw Refusals.invalidArgument("a transaction takes no \(command.kind); read a key instead")
-    }
-    if let id = command.subjects.droppedDatabase { unreadable[id] = .unknownDatabase(.id(id)) }
-    if case .undrop(.database(let id), _) = command {
-      unreadable[id] = Refusals.invalidArgument(
-        "the transaction brings database \(id) back; read its keys in a later one")
-    }
-    try noteStep(command, at: reads.steps.count)
+  private static func refusal(of command: Command) -> ClusterError {
+    Refusals.invalidArgument("a transaction takes no \(command.kind); read a key instead")
   }
 
   private mutating func noteStep(_ command: Command, at place: Int) throws(ClusterError) {
