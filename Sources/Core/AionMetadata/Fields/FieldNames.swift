@@ -1,7 +1,9 @@
 /// The names of the fields of a JSON value that are not null, in the order of its text.
 ///
-/// Every put of a value that was read compares two of these, so it allocates nothing and checks no
-/// syntax. It only has to prove the usual case, in which no field is missing.
+/// When a transaction puts a value that it has read, it compares the field names of the old JSON
+/// with those of the new. That happens at every such put, so this type allocates nothing and checks
+/// no syntax. It only has to prove the usual case, in which no field is missing. In any other case,
+/// `ReadValues` parses both values.
 struct FieldNames {
   /// The depth is the number of objects around the field. Arrays do not count.
   private typealias Name = (depth: Int, bytes: Range<Int>)
@@ -16,7 +18,8 @@ struct FieldNames {
   consuming func areAll(in other: consuming FieldNames) -> Bool {
     while let wanted = next() {
       while true {
-        // At a lower depth, the object that should have had the field is over.
+        // If the other value has reached a lower depth, it has closed the object that should have
+        // had this field, so the field is missing.
         guard let found = other.next(), found.depth >= wanted.depth else { return false }
         guard found.depth == wanted.depth, found.bytes.count == wanted.bytes.count else { continue }
         if zip(wanted.bytes, found.bytes).allSatisfy({ json[$0] == other.json[$1] }) { break }

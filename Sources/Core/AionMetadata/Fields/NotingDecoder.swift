@@ -7,9 +7,11 @@
 /// The names from the top of a value down to a field. All elements of an array have the same path.
 typealias FieldPath = [String]
 
-/// Decodes as `Value` does, and keeps only the stored fields for which `Value` has not asked.
+/// Finds the fields of a stored value that `Value` does not know. It decodes a `Value`, notes the
+/// fields for which that type asks, and keeps the paths of all others.
 ///
-/// Encoding the value again would not tell: a type may read a field that it no longer writes.
+/// It would not do to encode the value again and compare, because a type may still read a field
+/// that it no longer writes.
 struct UnknownFields<Value: Decodable>: Decodable {
   let paths: Set<FieldPath>
 
@@ -178,7 +180,8 @@ private struct NotingArray: UnkeyedDecodingContainer {
 
   mutating func superDecoder() throws -> any Decoder { try next { $0 } }
 
-  /// After an error it stays at its element, so that the type can try another way.
+  /// If decoding an element fails, the container stays at that element, so that the caller can try
+  /// to decode it as another type.
   private mutating func next<Answer>(_ read: (NotingDecoder) throws -> Answer) throws -> Answer {
     var advanced = base
     let element = try advanced.superDecoder()

@@ -13,11 +13,11 @@ struct ReadValues {
   private struct Reading {
     let json: [UInt8]
     let type: any Decodable.Type
-    /// Mostly there are none.
+    /// Further types through which the transaction has read the same value; usually none.
     var otherTypes: [any Decodable.Type] = []
   }
 
-  /// Nil after a deletion.
+  /// What was read at each key. The reading is nil once the transaction has deleted the key.
   private var readings = KeyedValues<Reading?>()
 
   mutating func note(_ json: [UInt8], at key: MetadataKey, readAs type: any Decodable.Type) {
@@ -29,7 +29,8 @@ struct ReadValues {
     readings.set(key, to: earlier)
   }
 
-  /// The next put replaces the value.
+  /// Forgets what was read at a key that the transaction deletes, so that a later put may replace
+  /// the whole value.
   mutating func forget(_ key: MetadataKey) {
     if readings.value(of: key) != nil { readings.set(key, to: nil) }
   }
@@ -54,7 +55,8 @@ struct ReadValues {
     throw Refusals.unknownField((key.words, first, "\(reading.type)"))
   }
 
-  /// Those that none of the types knows. A type that cannot decode the value has not read it.
+  /// The stored fields that none of the reading types knows. A type that cannot decode the value
+  /// does not count as one of its readers.
   private static func unknownFields(of reading: Reading) -> [FieldPath] {
     let ofTypes = ([reading.type] + reading.otherTypes).compactMap {
       StoredJSON.unknownFields(in: reading.json, to: $0)
@@ -88,15 +90,17 @@ private struct FieldCounts {
     }
   }
 
-  /// Whether an object at the field's place is without it. Elements of an array may have moved, so
-  /// each of them could be the one that had the field.
+  /// Whether some object that could have this field lacks it. For `prices.discount`, every element
+  /// of the array `prices` must have a `discount`: the elements may have been reordered, so any of
+  /// them could be the one that had the field.
   func lacks(_ field: FieldPath) -> Bool {
     fields[field, default: 0] < objects[Array(field.dropLast()), default: 0]
   }
 }
 
 extension FieldPath {
-  /// Whether it is the field that the pattern names, or a part of that.
+  /// Whether this path is the field that the pattern names, or lies inside that field. The path
+  /// `address.county` is inside the pattern `address`.
   fileprivate func isInside(_ pattern: String) -> Bool {
     let wanted = pattern.split(separator: ".", omittingEmptySubsequences: false)
     func matches(_ names: [Substring]) -> Bool {

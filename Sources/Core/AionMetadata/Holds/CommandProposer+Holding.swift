@@ -10,10 +10,13 @@ extension CommandProposer {
   ///       try await plane.put(1, at: "step", in: progress)
   ///     }
   ///
-  /// It waits for its turn, renews the hold, cancels `body` at a loss, and hands over when `body`
-  /// ends. The body of a frozen process can still run after a loss. So each write through this
-  /// control plane is *fenced*: it applies only while the key is still this hold's. That includes
-  /// the tasks that `body` starts, unless they are detached. Give other systems `Hold.index`.
+  /// The call waits until nobody else has the hold, and then runs `body`. It renews the hold
+  /// meanwhile, cancels `body` if the hold is lost, and releases the hold when `body` ends.
+  ///
+  /// A process that was frozen can still run `body` after it has lost the hold. So each write
+  /// through this control plane is *fenced*: it applies only if the hold's key is unchanged since
+  /// this call took it. The tasks that `body` starts are fenced too, unless they are detached. To
+  /// protect another system, send it `Hold.index` as a fencing token.
   ///
   /// - Parameters:
   ///   - name: What others read as `HoldOwner.name`.
@@ -28,7 +31,8 @@ extension CommandProposer {
     try await whileHolding(key, in: owners, as: name, ttl: ttl, timeToEnd: .zero, body)
   }
 
-  /// - Parameter timeToEnd: What a cancelled `body` needs at most. Rivals wait that much longer.
+  /// - Parameter timeToEnd: The longest time that `body` needs to end once it is cancelled. Rivals
+  ///   wait for the TTL plus this time.
   package func whileHolding<Answer: Sendable>(
     _ key: String, in owners: Keyspace<HoldOwner>, as name: String, ttl: Duration,
     timeToEnd: Duration, _ body: @escaping @Sendable (Hold) async throws -> Answer
@@ -95,7 +99,8 @@ extension CommandProposer {
     return try await Enclosure.$current.withValue(inner) { try await body() }
   }
 
-  /// Refuses before the wait, which would never end.
+  /// Refuses a hold inside a transaction, or inside the same hold. It does so before the caller
+  /// begins to wait, because a wait for its own hold would never end.
   private func refuseNesting(ofHold key: MetadataKey) throws(ClusterError) {
     guard let enclosure = Enclosure.current else { return }
     try enclosure.refuseWrite(

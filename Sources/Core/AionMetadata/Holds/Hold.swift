@@ -4,8 +4,8 @@ import Synchronization
 
 /// The right of one caller of `whileHolding` to run its body.
 public final class Hold: Sendable {
-  /// The log index at which it was taken. A later holder has a higher one, so another system can
-  /// refuse the writes of a former holder by it.
+  /// The log index at which the hold was taken. Each later holder has a higher one, so it serves as
+  /// a fencing token: another system that has seen the index 12 can refuse a write with 8.
   public let index: LogIndex
 
   private let claim: HoldClaim
@@ -13,7 +13,8 @@ public final class Hold: Sendable {
   /// Why the newest renewal has failed.
   private let failure = Mutex<(any Error)?>(nil)
 
-  /// A timer may not count the time for which the machine was suspended.
+  /// A sleep is cut into steps of this length. A timer may stand still while the machine is
+  /// suspended, and one long sleep would then overrun the end of the hold.
   private static let longestSleep = Duration.milliseconds(250)
 
   init(_ claim: HoldClaim, index: LogIndex, term: HoldTerm) {
@@ -22,7 +23,8 @@ public final class Hold: Sendable {
     self.term = Mutex(term)
   }
 
-  /// A transaction that commits only while the key is still this hold's. That depends on no clock.
+  /// Runs a transaction that commits only if the hold's key is unchanged since the hold was taken.
+  /// The store checks that at the commit, so it depends on no clock.
   ///
   /// In the body, the control plane's own `atomically` does the same. This one also works in a task
   /// that has not inherited the hold, such as a detached one.
@@ -35,7 +37,8 @@ public final class Hold: Sendable {
     try await claim.fenced(at: index, attempts: attempts, body)
   }
 
-  /// Until the end of its term, by the clock alone; negative after that.
+  /// The time until the hold expires unless it is renewed; negative once it has expired. It goes
+  /// only by this process's clock, and does not notice a deleted key.
   package var timeLeft: Duration { term.withLock { $0.end } - claim.now }
 
   /// Renews the hold until it is lost, or the task is cancelled.
@@ -72,11 +75,13 @@ public final class Hold: Sendable {
     return nil
   }
 
-  /// A rival takes a deleted key at once, and so does the next process that opens a closed
-  /// directory. So a holder must not wait for its next renewal to learn of either.
+  /// Watches the hold's key, and returns as soon as the hold is lost. A rival does not wait for the
+  /// TTL if the key is deleted, or if this directory is closed and the rival opens it. So the
+  /// holder must learn of both at once, and not only at its next renewal.
   private func watching() async -> ClusterError? {
     do {
-      // A watch may begin with a state from before the take, so it only says when to look.
+      // The first state of a watch may be from before the hold was taken, and would look like a
+      // loss. So an element is only the signal to read the key.
       for try await _ in claim.plane.observeNewest(claim.key, in: claim.owners) {
         if let loss = await look() { return loss }
       }
@@ -87,7 +92,8 @@ public final class Hold: Sendable {
     return await expiry()
   }
 
-  /// Any other failure is left to the renewals.
+  /// Reads the key, and returns the loss if the hold is gone. It ignores other errors, such as an
+  /// outage, because the renewals deal with those.
   private func look() async -> ClusterError? {
     do {
       try await claim.fenced(at: index) { _ in }

@@ -4,19 +4,22 @@ import Synchronization
 
 /// One call of `whileHolding`: its two keys, and the transactions on them.
 ///
-/// The owner's key changes only when the hold changes hands, and each fenced write reads it.
-/// Renewals have a key of their own, so that they neither conflict with those writes nor bury that
-/// history.
+/// The owner's key, such as `hold/scheduler`, changes only when the hold changes hands, and each
+/// fenced write checks that it is unchanged. Renewals go to a second key, `hold/scheduler#renewal`.
+/// If they went to the owner's key, each would conflict with the fenced writes, and the changes of
+/// owner would be hard to find in that key's history.
 struct HoldClaim: Sendable {
   static let renewalSuffix = "#renewal"
-  /// Those of this process's calls that have not returned. A body can outlast its control plane.
+  /// The tokens of the calls of `whileHolding` in this process that have not returned. A body can
+  /// still run after its control plane was closed and opened again, so a hold with such a token
+  /// must be waited for.
   static let tokensInUse = Mutex(Set<String>())
 
   let plane: any CommandProposer
   let key: String
   let owners: Keyspace<HoldOwner>
   let owner: HoldOwner
-  /// As the holder counts it.
+  /// The TTL by which the holder stops. Rivals wait for `owner.ttl`, which may be longer.
   let ttl: Duration
   /// The log in which the hold was taken; nil before that, and for a control plane in this process.
   private var log: LogOfClient?
@@ -48,7 +51,8 @@ struct HoldClaim: Sendable {
     Refusals.holdLost((owners.stored(key).words, reason))
   }
 
-  /// Not by `get`: the index counts, and a take replaces the value, whatever fields it has.
+  /// Reads the stored entry as bytes. `edit.get` would not return the entry's index. It would also
+  /// protect unknown fields, and a new holder must replace the value whatever fields it has.
   nonisolated(nonsending) private func entry(
     of key: String, in edit: AtomicEdit
   ) async throws -> MetadataEntry? {
@@ -88,7 +92,8 @@ extension HoldClaim {
       {
         wait.noteOutage()
       }
-      // Without a watch, as on a wrapper that has no changes, the looks alone find the hand-over.
+      // The watch wakes this loop when the key changes. If the control plane cannot be watched, the
+      // timer below still makes the loop read the key again.
       watcher =
         watcher
         ?? Task { [changes = plane.observeNewest(key, in: owners)] in
@@ -103,8 +108,9 @@ extension HoldClaim {
     }
   }
 
-  /// A transaction first settles an earlier write of unknown outcome. If that one has taken the
-  /// hold, this one takes it again, and so has a known index and time.
+  /// Tries once to take the hold. An earlier attempt may have ended with an unknown outcome; the
+  /// transaction settles that write before it reads. If the earlier write did take the hold, this
+  /// attempt takes it again, so that the holder knows the index and the time of its take.
   private mutating func attempt(
     on source: TransactionSource, _ wait: inout HoldWait
   ) async throws -> Attempt {
@@ -153,9 +159,11 @@ extension HoldClaim {
 // MARK: - Holding
 
 extension HoldClaim {
-  /// Runs a transaction that commits only while the key is this claim's, in the log that gave it.
+  /// Runs a transaction that commits only if the owner's key still has this claim's token, and only
+  /// in the log in which the hold was taken.
   ///
-  /// - Parameter index: That of the take; nil for any take.
+  /// - Parameter index: The log index at which the hold was taken, which the key must still have.
+  ///   Nil accepts any index.
   nonisolated(nonsending) func fenced<Answer>(
     at index: LogIndex?, attempts: Int = 100,
     _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
@@ -177,7 +185,7 @@ extension HoldClaim {
     }
   }
 
-  /// - Returns: When it was sent.
+  /// - Returns: The time at which the renewal was sent.
   func renew(number: UInt64, at index: LogIndex) async throws -> Duration {
     try await fenced(at: index) { edit in
       try edit.put(owner(numbered: number), at: renewalKey, in: owners)
@@ -185,7 +193,8 @@ extension HoldClaim {
     }
   }
 
-  /// Also works in a cancelled task. If it fails, rivals wait for the TTL.
+  /// Deletes both keys, so that a rival can take over at once. That also works in a cancelled task.
+  /// If the deletion fails, rivals wait for the TTL.
   func release() async {
     let releasing = Enclosure.$current.withValue(nil) {
       Task {

@@ -6,7 +6,8 @@ public struct HoldOwner: Codable, Hashable, Sendable {
   package let token: String
   /// For how long a rival waits: the holder's TTL, and the time that its work may need to end.
   package let ttlMillis: UInt32
-  /// The number of the take or the renewal. A rival may compare values, so each write differs.
+  /// Counts the attempts to take the hold, or its renewals. It makes each written value differ from
+  /// the last, because a rival in another language may compare values and not indexes.
   package var renewal: UInt64?
   /// Set if the holder has the store embedded: `DirectoryOwner.directoryMark`.
   package var directory: String?

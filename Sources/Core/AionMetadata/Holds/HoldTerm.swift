@@ -2,9 +2,11 @@ package import AionModel
 
 /// For how long a holder may run its body, by its own clock.
 ///
-/// It counts from *sending* its last acknowledged write, and a rival (`HoldWait`) from *seeing*
-/// that write, which is later. So the term ends first, however long messages take, unless the rates
-/// of the two clocks differ by more than the rival's margin.
+/// The holder counts the TTL from the moment at which it *sent* its last acknowledged write. A
+/// rival (`HoldWait`) counts from the moment at which it *saw* that write, which is always later.
+/// For example, a renewal with a TTL of 10 s is sent at second 20 and seen at second 22: the holder
+/// stops at 30, and the rival waits until 32 and a margin. So the holder stops first, however long
+/// messages take, unless the two clocks drift apart by more than that margin.
 package struct HoldTerm: Sendable {
   package let ttl: Duration
   package private(set) var end: Duration
@@ -15,12 +17,14 @@ package struct HoldTerm: Sendable {
     end = sent + ttl
   }
 
-  /// An outage of the group may then last three quarters of the TTL.
+  /// A renewal is due a quarter of the TTL after the last one was sent. So the hold survives an
+  /// outage of the group of up to three quarters of the TTL.
   package var nextRenewal: Duration { end - ttl * 3 / 4 }
 
   package func isOver(at now: Duration) -> Bool { now >= end }
 
-  /// A term that is over stays so, because its body may have been cancelled.
+  /// Extends the term. A renewal that is acknowledged after the term has ended extends nothing,
+  /// because the body may have been cancelled already.
   package mutating func noteRenewal(sent: Duration, acknowledged: Duration) {
     if !isOver(at: acknowledged) { end = max(end, sent + ttl) }
   }
@@ -28,7 +32,8 @@ package struct HoldTerm: Sendable {
 
 /// Decides when a rival may take a hold that its owner no longer renews.
 package struct HoldWait: Sendable {
-  /// The two keys of a hold. A write shows in its index, also if the value is the same.
+  /// What a rival has read from the two keys of a hold. It has their indexes, because those change
+  /// with every write, even one of the same value.
   package struct Sight: Hashable, Sendable {
     package let owner: HoldOwner
     package let taken: LogIndex
@@ -53,7 +58,8 @@ package struct HoldWait: Sendable {
   ///   are still the same.
   package mutating func pause(after sight: Sight, at now: Duration) -> Duration? {
     let ttl = sight.owner.ttl
-    // A client may sit out an outage without an error, and then has only the gap to go by.
+    // A client may retry through an outage, and then answer without an error. The only sign of that
+    // outage is a long gap between two reads, so such a gap restarts the count.
     let longestGap = Self.lookInterval + max(ttl / 2, .seconds(2))
     var first = now
     if let last, last.sight == sight, now - last.newest <= longestGap { first = last.first }
@@ -63,6 +69,7 @@ package struct HoldWait: Sendable {
     return left > .zero ? min(left, Self.lookInterval) : nil
   }
 
-  /// The group may come back with another log, in which an old sight means nothing.
+  /// Restarts the count. The group may come back restored or bootstrapped again, and indexes that
+  /// were read from the old log cannot be compared with those of the new one.
   package mutating func noteOutage() { last = nil }
 }

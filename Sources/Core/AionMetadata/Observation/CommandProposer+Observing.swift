@@ -6,13 +6,18 @@ extension CommandProposer {
   ///
   ///     for try await all in plane.observe(tenants) { show(all) }
   ///
-  /// Each element is a state that the keyspace has had, never half of a transaction. A reader that
-  /// falls far behind skips to the newest state; `observeNewest` always does. After its first
-  /// element the sequence waits while the group is away, and a dropped database has no entries. It
-  /// ends when the control plane is closed, and throws `Refusals.invalidValue`. In a cancelled task
-  /// it throws `ClusterError.cancelled`, and not `CancellationError`.
-  /// The first element fails with the SQLSTATE 72000 if three listings in a row lose the changes
-  /// that are made beside their pages.
+  /// Each element is a state that the keyspace has had, never half of a transaction. If your loop
+  /// falls behind the history of changes, it skips to the newest state. `observeNewest` skips
+  /// whenever there is a newer state.
+  ///
+  /// Once the sequence has given its first element, it waits through outages of the group. If the
+  /// keyspace's database is dropped, it gives an empty array. It ends when the control plane is
+  /// closed. It throws `Refusals.invalidValue` for a value that does not decode. In a cancelled
+  /// task it throws `ClusterError.cancelled`, and not `CancellationError`.
+  ///
+  /// For its first element, the sequence lists the keyspace in pages, and watches the changes that
+  /// are made meanwhile. If that watch falls behind three times in a row, the sequence throws an
+  /// error with the SQLSTATE 72000.
   ///
   /// A `CommandProposer` of your own must name its `wrappedPlane`, or be a `ChangeSource`.
   public func observe<Value>(
@@ -30,8 +35,9 @@ extension CommandProposer {
   }
 
   /// As `observe`, but each element is the newest state that has reached this process. The states
-  /// that pass while your loop is busy are left out, and never decoded. Every write gives an
-  /// element, also of a value that the key had before: it may have been deleted in between.
+  /// that pass while your loop is busy are left out, and never decoded. After any write the loop
+  /// runs again, even if the entries equal those that it got last. So you notice a key that was
+  /// deleted, and then put back with its old value.
   ///
   ///     for try await all in plane.observeNewest(tenants) { await render(all) }
   public func observeNewest<Value>(

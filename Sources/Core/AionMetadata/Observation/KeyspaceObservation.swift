@@ -7,16 +7,18 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
 {
   private typealias Entry = Keyspace<Value>.Entry
 
-  /// For more changes than these, one copy of the array is cheaper than moving its end for each.
+  /// Up to this many changes are made in place, and each moves the rest of the array. For more, it
+  /// is cheaper to build a new array in one pass.
   private static var fewChanges: Int { 16 }
 
   private let keyspace: Keyspace<Value>
   private let skipsOlderStates: Bool
   /// Nil after the end, and after an error.
   private var follower: MetadataFollower?
-  /// Has a copy of the follower, from the first element on.
+  /// Set at the first element if older states are skipped. It then reads the changes in a task of
+  /// its own, with a copy of `follower`.
   private var newest: NewestUpdates?
-  /// Without the entries that the keyspace skips.
+  /// The stored bytes of the entries, except the invalid ones that the keyspace skips.
   private var stored = MetadataFollower.Entries()
   /// In the order of `stored`.
   private var entries: [Entry] = []
@@ -75,12 +77,14 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
   private mutating func apply(
     _ edits: [MetadataChange.Edit], at index: LogIndex
   ) throws(ClusterError) -> Bool {
-    // Only the last edit of a key was ever part of a state.
+    // If one log entry edits a key twice, only the second edit counts. No reader could ever see the
+    // value in between.
     let last = Dictionary(
       edits.map { (MetadataKey(database: keyspace.database, bytes: $0.key), $0.value) }
     ) { $1 }
     var changes: [(place: Range<Int>, key: MetadataKey, bytes: [UInt8]?, new: [Entry])] = []
-    // Where states are left out, a key with its old value may have been deleted in one of them.
+    // An edit that repeats the stored value is normally no news. If states are skipped, it is: the
+    // key may have been deleted in a skipped state, and then put back.
     let news = last.filter { skipsOlderStates || stored[$0.key]?.value != $0.value }
     for (key, value) in news.sorted(by: { $0.key < $1.key }) {
       let place = stored.rank(of: key)..<stored.rank(after: key)
@@ -97,7 +101,8 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
     return !changes.isEmpty
   }
 
-  /// - Parameter changes: In ascending order, with their places before any of them.
+  /// - Parameter changes: In ascending order. Each place refers to `entries` as it is before the
+  ///   first of these changes.
   private mutating func replaceEntries(_ changes: [(place: Range<Int>, new: [Entry])]) {
     guard changes.count > Self.fewChanges else {
       for (place, new) in changes.reversed() { entries.replaceSubrange(place, with: new) }

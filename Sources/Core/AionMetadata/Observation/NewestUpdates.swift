@@ -2,16 +2,17 @@ import AionCatalog
 import AionModel
 import Synchronization
 
-/// Follows entries in a task of its own, and gives its reader all that has happened since its last
-/// look as one update. So a slow reader neither works through old states nor falls behind the
-/// changes that are kept. The task ends with the last reference.
+/// Follows the changes of some entries in a task of its own, and keeps their newest state. Each
+/// call of `next` returns one update with all that has changed since the previous call. So a slow
+/// reader does not work through old states, and cannot fall behind the control plane's history of
+/// changes. The task is cancelled when this object is released.
 final class NewestUpdates: Sendable {
   private struct State {
     /// Nil until the first listing.
     var newest: MetadataCopy?
     /// The index of `newest`.
     var reached = LogIndex.zero
-    /// What the reader has.
+    /// The state that `next` has last given to the reader.
     var given: MetadataCopy?
     var end: ClusterError?
   }

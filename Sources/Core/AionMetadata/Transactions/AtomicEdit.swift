@@ -9,7 +9,8 @@ public import AionModel
 public final class AtomicEdit: Sendable {
   private let attempt: Attempt
   private let source: TransactionSource
-  /// Whether it reads for a call through the control plane, or for a nested transaction.
+  /// True for an edit that may only read. Such an edit serves a read that the closure makes through
+  /// the control plane, or a nested transaction.
   private let isGuest: Bool
 
   init(of attempt: Attempt, on source: TransactionSource, isGuest: Bool) {
@@ -46,7 +47,8 @@ public final class AtomicEdit: Sendable {
   /// Stores a value at the commit.
   ///
   /// - Throws: `Refusals.invalidValue`, `Refusals.overLimit`; `Refusals.unknownField` if the
-  ///   transaction has read the key, and the value lacks a stored field that it could not see.
+  ///   transaction has read the key, and the put would erase a stored field that the reading type
+  ///   does not know.
   public func put<Value>(
     _ value: Value, at key: String, in keyspace: Keyspace<Value>
   ) throws(ClusterError) {
@@ -98,7 +100,8 @@ extension AtomicEdit {
     return id.map { TableKey(database: database, relation: $0) }
   }
 
-  /// Creates a database at the commit. If another one gets the id before, the closure runs again.
+  /// Creates a database at the commit, and returns it with the id that it will have. If another
+  /// writer takes that id first, the closure runs again.
   ///
   /// - Throws: `databaseExists`, `invalidName`, `unknownDatabase` (the template).
   @discardableResult
@@ -115,7 +118,8 @@ extension AtomicEdit {
     return created
   }
 
-  /// Creates a table at the commit. If another one gets the id before, the closure runs again.
+  /// Creates a table at the commit, and returns the key that it will have. If another writer takes
+  /// that id first, the closure runs again.
   ///
   /// - Throws: As `CommandProposer.createTable(_:settings:)`.
   @discardableResult
@@ -143,7 +147,8 @@ extension AtomicEdit {
     return try await read(.key(key)).page.entries.first?.value
   }
 
-  /// Unlike a range, a whole prefix has a condition at feature level 5.
+  /// Reads all pages of a prefix. The commit checks them with one condition on the prefix, which
+  /// also works in a store whose `maximumFeatureLevel` is too low for conditions on ranges.
   nonisolated(nonsending) private func entries(
     under prefix: MetadataKey
   ) async throws(ClusterError) -> [MetadataEntry] {
@@ -167,7 +172,7 @@ extension AtomicEdit {
     }
   }
 
-  /// - Parameter type: That of the values; nil if the listing has only keys.
+  /// - Parameter type: The type as which the values are decoded; nil if the listing has only keys.
   nonisolated(nonsending) func collect<Element>(
     _ listing: RangeListing<Element>, readAs type: (any Decodable.Type)? = nil
   ) async throws(ClusterError) -> [Element] {
@@ -236,7 +241,8 @@ extension AtomicEdit {
     do {
       outcome = .success(try await source.answer(to: consume question, isPinned: isPinned))
     } catch {
-      // Swift cancels an `async let` that is not used. The closure learns nothing from that.
+      // Swift cancels an `async let` whose result is not awaited. Such a read has told the closure
+      // nothing about the state, so the attempt may still commit.
       if error == .cancelled, creation == nil { throw error }
       outcome = .failure(error)
     }

@@ -9,10 +9,13 @@ import Synchronization
 /// closure. So the attempt waits for a guest's present read, and the guest then starts over.
 final class Attempt: Sendable {
   private struct State {
-    /// Nil once the closure has ended. A task that outlives it must keep no state or pin alive.
+    /// Nil once the closure has ended. A task that the closure has started may hold this attempt
+    /// for longer, and must not keep the source's snapshot, or its pin on a member, alive.
     var source: TransactionSource?
     var draft = TransactionDraft()
-    /// A refusal tells the closure something about the state that the commit would not check.
+    /// The first error of the edit, after which the attempt cannot commit. A refusal such as
+    /// `databaseExists` tells the closure a fact for which the commit has no condition. So a
+    /// closure that catches it could otherwise commit on a fact that is no longer true.
     var failure: ClusterError?
     /// The reads that wait for the present one; nil if none is in progress.
     var waitingReads: [CheckedContinuation<Void, Never>]?
@@ -63,7 +66,8 @@ final class Attempt: Sendable {
     return (ended, failure)
   }
 
-  /// Two reads at the same time would not check each other.
+  /// Waits until no other read of this attempt is in progress. Each read checks the reads before
+  /// it, so two that ran at the same time could see different states unnoticed.
   nonisolated(nonsending) func beginRead(isOwn: Bool) async {
     let isFree = state.withLock { state in
       if isOwn { state.ownReads += 1 }
@@ -144,6 +148,7 @@ extension Attempt: EnclosingTransaction {
 }
 
 extension CommandProposer {
-  /// The attempt on this control plane whose closure is running, and has led to this call.
+  /// The running attempt on this control plane from whose closure the present call comes, directly
+  /// or through a task that the closure has started; nil outside a transaction.
   var enclosingAttempt: Attempt? { enclosingTransaction.flatMap { $0 as? Attempt } }
 }

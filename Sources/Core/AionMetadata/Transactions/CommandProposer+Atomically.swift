@@ -15,9 +15,10 @@ extension CommandProposer {
   /// A transaction has at most 65,536 reads and writes, and 8 MiB of keys and written values.
   /// Of those, 2,048 may concern the catalog; a creation counts twice.
   ///
-  /// While the closure runs, a read through this control plane counts as the transaction's. A write
-  /// through it is refused (`Refusals.writeInTransaction`), and so is one of a nested transaction
-  /// (`Refusals.nestedTransaction`). Pass the edit to other functions, or use `outsideTransaction`.
+  /// While the closure runs, a read through this control plane counts as a read of the transaction.
+  /// A write through the control plane is refused (`Refusals.writeInTransaction`). So is a write in
+  /// a nested call of `atomically` (`Refusals.nestedTransaction`). To write from another function,
+  /// pass it the edit, or use `outsideTransaction`.
   ///
   /// On a `CommandProposer` of your own, the state comes from `wrappedPlane`, or else from `read`.
   ///

@@ -12,15 +12,16 @@ package protocol GroupClient: ServerClient, ConnectionSharer {
   /// Never fetches the whole state. The first read of a transaction is linearizable, and each later
   /// one gets a state that includes `checkedAt`.
   ///
-  /// - Parameter era: That of `checkedAt`.
+  /// - Parameter era: The era of the log to which the index `read.checkedAt` belongs.
   nonisolated(nonsending) func send(
     _ read: CheckedRead, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer
 
-  /// Those of a state with every acknowledged write.
+  /// The catalog version and the placement epoch of a state that has every acknowledged write.
   nonisolated(nonsending) func presentVersions() async throws(ClusterError) -> VersionPair
 
-  /// Proposes the batch, which is never applied in another log than this one.
+  /// Proposes the batch. It applies only in `log`, and never in a group that was restored or
+  /// bootstrapped again since the transaction has read.
   ///
   /// - Parameter plane: This client, or a wrapper that passes the batch on to it.
   nonisolated(nonsending) func commit(
@@ -29,8 +30,9 @@ package protocol GroupClient: ServerClient, ConnectionSharer {
     async throws(ClusterError) -> Applied
 }
 
-/// The log that a client uses at one time. A restore changes the cluster, and a bootstrap or a
-/// rollback the era.
+/// Identifies the log that a client uses at one time. After a restore, the group has another
+/// `cluster`. After a new bootstrap or a rollback it has the same `cluster`, and the client counts
+/// a new `era`.
 package struct LogOfClient: Hashable, Sendable {
   /// Nil until the client has met a server.
   package let cluster: ClusterID?
@@ -41,7 +43,8 @@ package struct LogOfClient: Hashable, Sendable {
     self.era = era
   }
 
-  /// The end of a transaction that has read from this log, if the client has another by now.
+  /// The error that ends a transaction which has read from this log, if the client has since moved
+  /// to another; nil if `present` is still this log.
   package func refusal(after present: LogOfClient) -> ClusterError? {
     if let cluster, cluster != present.cluster { return .leftCluster(cluster) }
     return era == present.era ? nil : .leftEra

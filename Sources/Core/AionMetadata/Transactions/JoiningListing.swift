@@ -1,13 +1,13 @@
 import AionCatalog
 import AionModel
 
-/// A listing through a control plane. If it begins in the closure of a transaction, that
-/// transaction reads it.
+/// The sequence that `plane.list` returns. If its loop begins inside the closure of a transaction,
+/// it reads through that transaction, so that the commit checks the entries.
 struct JoiningListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorProtocol, Sendable {
   private let keyspace: Keyspace<Value>
   private let plane: any CommandProposer
   private var hasBegun = false
-  /// The rest of what a transaction has read.
+  /// The entries that the transaction has read, and the loop has yet to get; nil outside one.
   private var joined: ArraySlice<Keyspace<Value>.Entry>?
   private var plain: KeyspaceListing<Value>
 
@@ -34,7 +34,7 @@ struct JoiningListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorPr
     of keyspace: Keyspace<Value>, in attempt: Attempt?
   ) async throws(ClusterError) -> [Keyspace<Value>.Entry]? {
     try await attempt?.join { edit throws(ClusterError) in
-      // An empty prefix has a condition only as a range.
+      // The condition on a prefix refuses an empty one, so all keys are listed as a range.
       guard !keyspace.prefix.isEmpty else { return try await edit.list(keyspace, limit: .max) }
       return try await edit.list(keyspace)
     }

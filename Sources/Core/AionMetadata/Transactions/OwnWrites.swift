@@ -1,14 +1,16 @@
 package import AionCatalog
 import AionModel
 
-/// What a transaction has written to the metadata so far. Its reads see this over the stored keys.
+/// What a transaction has written to the metadata so far. A read of the transaction looks here
+/// first, and uses the stored value only for a key that the transaction has not written.
 package struct OwnWrites {
   /// All entries of a part of a range, in the order of their query.
   typealias Listed = (entries: [MetadataEntry], extent: MetadataRange)
 
-  /// A nil value stands for a deletion. These are newer than the deletion of their prefix.
+  /// The keys that were put or deleted one by one; nil stands for a deletion. They take precedence
+  /// over `deleted`, because deleting a prefix removes the earlier values under it.
   private var values = KeyedValues<[UInt8]?>()
-  /// None of them is part of another.
+  /// The prefixes that the transaction has deleted. None of them lies inside another.
   private var deleted: [MetadataRange] = []
 
   package init() {}
@@ -25,7 +27,8 @@ package struct OwnWrites {
   /// Whether it puts or deletes this very key.
   func names(_ key: MetadataKey) -> Bool { values.value(of: key) != nil }
 
-  /// Nil if the stored value counts.
+  /// The value that the transaction has given the key, or `.some(nil)` if it has deleted the key.
+  /// Nil if it has not touched the key, so that the stored value counts.
   func value(of key: MetadataKey) -> [UInt8]?? {
     values.value(of: key) ?? (isUnderDeletedPrefix(key) ? .some(nil) : nil)
   }
@@ -42,7 +45,9 @@ package struct OwnWrites {
 // MARK: - Listing
 
 extension OwnWrites {
-  /// The beginning of the query's range, as far as it is all under a deleted prefix, or not at all.
+  /// Cuts the query's range where a deleted prefix begins or ends, and returns the first part. That
+  /// part either lies wholly under a deleted prefix, and needs no stored keys, or has no deleted
+  /// prefix in it.
   func firstPart(of query: RangeQuery) -> (query: RangeQuery, isDeleted: Bool) {
     var part = query
     for range in deleted where range.overlaps(query.range) {
@@ -56,7 +61,8 @@ extension OwnWrites {
     return (part, false)
   }
 
-  /// The query for so many stored entries that enough are left after the deletions.
+  /// Raises the query's limit by the number of keys that the transaction has deleted in its range.
+  /// To list 10 entries after deleting 2, it must fetch 12.
   func widening(_ query: RangeQuery) -> RangeQuery {
     let deletions = values.entries.count { $0.value == nil && query.range.contains($0.key) }
     var wider = query
@@ -86,7 +92,8 @@ extension OwnWrites {
 // MARK: - Counting
 
 extension OwnWrites {
-  /// The parts of a range in which no stored key is left. They do not overlap.
+  /// The parts of a range whose stored keys the transaction has deleted or overwritten. They do not
+  /// overlap, so a count can subtract the stored keys of each.
   func replacedParts(of range: MetadataRange) -> [MetadataRange] {
     let keys = values.entries.map(\.key).filter { range.contains($0) && !isUnderDeletedPrefix($0) }
     return deleted.filter(range.overlaps).map(range.clamped)

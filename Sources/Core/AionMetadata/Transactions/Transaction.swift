@@ -11,10 +11,12 @@ final class Transaction {
   /// Nil until it has committed, and if it has written nothing.
   private(set) var index: LogIndex?
 
-  /// How long a closure may hold up others. It may be slow, or even wait for one of them.
+  /// How long a closure may keep other transactions waiting for its turn. It needs a limit, because
+  /// the closure may be slow, or may itself wait for one of those transactions.
   private static let longestTurn = Duration.seconds(1)
-  /// Rivals in other processes get their answers at the same time, so an attempt at once has a fair
-  /// chance. Only after so many does a random pause thin them out.
+  /// After a conflict, the next attempt begins at once: rivals in other processes learn of their
+  /// conflicts at the same time, so each has a fair chance. Only after this many conflicts does the
+  /// transaction pause for a random time, so that fewer rivals collide.
   private static let attemptsBetweenPauses = 4
   private static let longestPause = Duration.milliseconds(200)
 
@@ -45,7 +47,8 @@ final class Transaction {
         if let ofEdit { ofEdit } else { await conclude(draft, commits: hasReturned) }
       guard let failure else { return try outcome.get() }
       guard Refusals.conditionFailed ~= failure else {
-        // Otherwise the waiting transactions would time out one after the other.
+        // In an outage, release all transactions that wait behind this one. Otherwise each would
+        // begin only when the one before it has timed out.
         if failure.isOutage { turn?.end(withSuccessors: true) }
         _ = try outcome.get()
         throw failure

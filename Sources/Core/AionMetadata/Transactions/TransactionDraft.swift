@@ -3,15 +3,17 @@ import AionModel
 
 /// What one attempt of a transaction has read and written so far.
 struct TransactionDraft {
-  /// As the next read sends them, without a subject.
+  /// The conditions of all reads so far. The next read sends a copy, with its own subject added.
   private(set) var reads = CheckedRead()
   private(set) var hasWrites = false
-  /// Set once the closure has read the catalog through the control plane. Unlike the reads of an
-  /// edit, those have no condition of their own.
+  /// The versions of the catalog, once the closure has read it through the control plane and not
+  /// through the edit. Such a read has no condition of its own, so the commit expects these
+  /// versions to be unchanged.
   private(set) var catalog: VersionPair?
   /// The writes, and the reads of the catalog between them.
   private var commands: [Command] = []
-  /// The numbers of commands and steps when the last read began. Another task may add more.
+  /// How many commands and steps there were when the last read began. The condition of a read of
+  /// the catalog is inserted there, because another task may have added writes since.
   private var placeOfRead = (command: 0, step: 0)
   /// At least the length of the encoded batch.
   private var length = Self.reserve
@@ -30,7 +32,8 @@ struct TransactionDraft {
   /// The most bytes of a command about one key, besides its key and value.
   private static var framing: Int { 40 }
 
-  /// The metadata was read as it is before the batch, so its conditions come first.
+  /// The batch to commit. The conditions on keys come first, because they describe the state before
+  /// the transaction's writes.
   var batch: CommandBatch {
     var all: [Command] = []
     all.reserveCapacity(reads.conditions.count + commands.count)
@@ -95,8 +98,10 @@ extension TransactionDraft {
     }
   }
 
-  /// - Parameter query: As the transaction means it. The member may have been asked for more.
-  /// - Returns: What the transaction sees. The commit checks the stored keys only that far.
+  /// - Parameter query: The listing that the closure has asked for. The member may have been asked
+  ///   for more entries, to make up for those that the transaction has deleted.
+  /// - Returns: The entries with the transaction's own writes, and the part of the range that they
+  ///   cover. The commit checks the stored keys of that part only.
   mutating func note(
     _ answer: CheckedRead.Answer, listing query: RangeQuery
   ) throws(ClusterError) -> OwnWrites.Listed {
@@ -123,7 +128,8 @@ extension TransactionDraft {
     catalog = versions
   }
 
-  /// The pages of a listing, and listings that reach a little further each time, need only one.
+  /// Adds a condition, and merges it with the previous one if it can. So all pages of a listing
+  /// need only one condition, and so do repeated listings that each reach a little further.
   private mutating func add(_ condition: StateCondition) throws(ClusterError) {
     guard case .range(let range, _, _) = condition.fact else {
       if reads.conditions.last == condition { return }
@@ -167,10 +173,12 @@ extension TransactionDraft {
     case .writes(.put(let key, let value, _)): try note(value, at: key)
     case .writes(.delete(let key, _)): try note(nil, at: key)
     case .writes(.deleteAll(let prefix)): try noteDeletion(of: prefix)
-    // A failed condition would count as a conflict.
+    // If the caller's own condition failed, the transaction would take that for a conflict, and run
+    // the closure again in vain.
     case .reads: throw Self.refusal(of: command)
     case .bookkeeping:
-      // A batch that is skipped for its idempotency key would count as a commit.
+      // If the idempotency key were known already, the batch would be skipped, and the transaction
+      // would report a commit that has written nothing.
       guard command.idempotencyKey == nil else { throw Self.refusal(of: command) }
       try noteStep(command, at: reads.steps.count)
     case .catalog, .purgesDatabase: try noteStep(command, at: reads.steps.count)
@@ -225,14 +233,15 @@ extension TransactionDraft {
     }
   }
 
-  /// All that it has read.
+  /// Claims on all that the attempt has read. The next attempt holds them while its closure runs.
   var readClaims: Turn.Claims {
     Turn.Claims(
       keys: fetched.entries.map(\.key), ranges: readRanges, hasCatalog: !reads.steps.isEmpty,
       writes: writes)
   }
 
-  /// What it has both read and written. Of two commits that share one of these, the later fails.
+  /// Claims on what the attempt has both read and written. If two transactions share such a key,
+  /// the later commit would fail, so it waits for the earlier one and checks its reads again.
   var updateClaims: Turn.Claims {
     var keys: [MetadataKey] = []
     keys.reserveCapacity(fetched.entries.count)

@@ -5,7 +5,8 @@ import AionPlacement
 /// The control plane of one transaction, through all its attempts.
 // An edit lets one task read at a time, and none once it is finished.
 final class TransactionSource: @unchecked Sendable {
-  /// Passing a state itself would count a reference to each of its trees.
+  /// A box around a snapshot. Passing the box retains one object, whereas passing the snapshot
+  /// would retain each of its trees.
   private final class HeldState: Sendable {
     let snapshot: ClusterSnapshot
 
@@ -13,10 +14,10 @@ final class TransactionSource: @unchecked Sendable {
   }
 
   let plane: any CommandProposer
-  /// That of `plane`.
+  /// The identity of `plane`, which its wrappers share.
   let identity: PlaneIdentity
   private let client: (any GroupClient)?
-  /// Of a control plane in this process.
+  /// The feed of changes, if the control plane is in this process; nil for a client.
   private let feed: ChangeFeed?
   /// The state that this attempt reads; nil before its first read, and if members answer the reads.
   private var state: HeldState?
@@ -28,7 +29,8 @@ final class TransactionSource: @unchecked Sendable {
   /// The earlier writes that could not be settled, and why.
   private var unsettled: (footprint: WriteFootprint, reason: ClusterError)?
 
-  /// So many conditions cost less than the request that a lost pin would waste.
+  /// Up to this many conditions are sent with every read. Leaving them out risks a second request
+  /// if the member has lost the pinned state, and that costs more than sending so few.
   private static let fewConditions = 64
 
   /// - Parameter log: The only log that it may use. By default that is the one of its first read.
@@ -45,8 +47,9 @@ final class TransactionSource: @unchecked Sendable {
   /// Nil unless the client has left the log of this transaction.
   var refusalOfOtherLog: ClusterError? { client.flatMap { log?.refusal(after: $0.currentLog) } }
 
-  /// Begins an attempt, after the writes that have ended without an outcome. It cannot know yet
-  /// which of them it will read. If one stays unsettled, it may only read what that cannot affect.
+  /// Begins an attempt. It first settles all earlier writes of this control plane that ended
+  /// without an outcome, because it cannot know yet which keys the closure will read. If one of
+  /// them cannot be settled, the attempt may read only what that write could not change.
   nonisolated(nonsending) func begin() async throws(ClusterError) {
     unsettled = nil
     hasLostPin = false
@@ -61,8 +64,9 @@ final class TransactionSource: @unchecked Sendable {
     if let unsettled, unsettled.footprint.affects(scope) { throw unsettled.reason }
   }
 
-  /// - Parameter isPinned: Whether a member should keep to the state of the earlier reads. An
-  ///   attempt that has written learns of a conflict sooner from the present state.
+  /// - Parameter isPinned: Whether the member should answer from the state of the earlier reads.
+  ///   Pass false once the attempt has written: it must commit in the present state anyway, and
+  ///   learns of a conflict sooner if it reads that state.
   nonisolated(nonsending) func answer(
     to read: CheckedRead, isPinned: Bool = false
   ) async throws(ClusterError) -> CheckedRead.Answer {
@@ -84,7 +88,8 @@ final class TransactionSource: @unchecked Sendable {
     return answer
   }
 
-  /// A client may move to another log before the first answer, and not afterwards.
+  /// Reads through a client. If the client moves to a restored or new group during the first read,
+  /// that read is repeated there. After the first answer, such a move ends the transaction.
   nonisolated(nonsending) private func answer(
     to read: CheckedRead, by client: some GroupClient
   ) async throws(ClusterError) -> CheckedRead.Answer {
@@ -110,8 +115,9 @@ final class TransactionSource: @unchecked Sendable {
     }
   }
 
-  /// The pinned state needs no check of the earlier reads. If each request repeated them all, the
-  /// cost of a transaction would grow with the square of its reads.
+  /// Sends a read to a member. If the member still has the pinned state, the earlier reads need no
+  /// check, so a long list of conditions is left out. If each request repeated them all, the cost
+  /// of a transaction would grow with the square of its reads.
   nonisolated(nonsending) private func send(
     _ read: CheckedRead, by client: some GroupClient, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer {
@@ -122,7 +128,8 @@ final class TransactionSource: @unchecked Sendable {
         let answer = try await client.send(unchecked, in: era)
         if answer.page.index == read.checkedAt { return answer }
       } catch {
-        // A refusal may come from a later state.
+        // The member may have lost the pin, and refused by a later state. So ask again below, with
+        // the conditions.
         if error.isOutage || error == .cancelled { throw error }
       }
       hasLostPin = true
@@ -138,12 +145,15 @@ final class TransactionSource: @unchecked Sendable {
     }
   }
 
-  /// Finds a conflict without an entry in the log, if that is cheap or a conflict is likely.
+  /// Checks the reads once more before the commit, because a commit that is refused costs a log
+  /// entry. With a local state that is cheap, and always done. A client without one needs a
+  /// request, and sends it only if a conflict is likely.
   nonisolated(nonsending) func recheck(
     _ reads: CheckedRead, isConflictLikely: Bool
   ) async throws(ClusterError) {
     if state.take() != nil {
-      // A write is published before its caller is answered, and so before its turn ends.
+      // If nothing was published since the reads, they still hold. That includes the transaction
+      // whose turn came before, because its write was published before its turn ended.
       if reads.steps.isEmpty, let feed, let checked = reads.checkedAt, feed.published <= checked {
         return
       }
@@ -155,7 +165,8 @@ final class TransactionSource: @unchecked Sendable {
 
   /// Checks an attempt that has read the catalog through the control plane, and commits nothing.
   ///
-  /// - Parameter index: That of the state of its other reads, if there were any.
+  /// - Parameter index: The log index of the state in which the attempt has read keys; nil if it
+  ///   has read none.
   nonisolated(nonsending) func confirm(
     _ versions: VersionPair, at index: LogIndex?
   ) async throws(ClusterError) {

@@ -4,17 +4,22 @@ import AionModel
 extension Turn {
   /// What a transaction wants to stay as it is during its turn, and what it will change.
   ///
-  /// Two turns wait for each other if they claim the same key, or both the catalog, or if one
-  /// writes into a range of the other. So the taker of a queue holds up no appender.
+  /// A turn waits for an earlier one in three cases: both claim the same key, both claim the
+  /// catalog, or one writes into a range that the other has listed. For example, a worker that
+  /// takes the first job of a queue has listed only up to that job. A task that appends a job
+  /// writes beyond that range, and does not wait.
   package struct Claims {
-    /// Each range is compared with the writes of the other turns, under a lock.
+    /// Above this number, the ranges of a database are merged into one. Each range is compared with
+    /// the writes of all other turns while a lock is held, so there must be few.
     private static var mostRanges: Int { 16 }
 
     let keys: [MetadataKey]
     private(set) var ranges: [MetadataRange]
-    /// Names, and the next ids.
+    /// Whether the transaction depends on the catalog: on the names of databases or tables, or on
+    /// the next id that it gives out.
     let hasCatalog: Bool
-    /// Before the closure runs, those of the last attempt.
+    /// The writes of the transaction. If the turn is taken before the closure runs again, these are
+    /// the writes of the previous attempt.
     private let writes: OwnWrites
 
     package init(
@@ -37,7 +42,8 @@ extension Turn {
       return fewer
     }
 
-    /// An attempt that a conflict has cut short has not written yet what it has read.
+    /// Whether the other transaction may write into one of these ranges. The keys that it has only
+    /// read count too, because a conflict may have ended its attempt before it could write them.
     func isOutdated(by other: Claims) -> Bool {
       ranges.contains { other.writes.touches($0) || other.keys.contains(where: $0.contains) }
     }

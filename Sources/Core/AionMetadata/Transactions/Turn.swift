@@ -7,16 +7,18 @@ import Synchronization
 /// end at any time. A turn waits only for earlier ones, so there is no deadlock.
 // Its variables are only used under the lock of `register`.
 package final class Turn: @unchecked Sendable {
-  /// The hash of a plane with a key, or with its catalog. A collision only costs a needless wait.
+  /// Stands for one key of one control plane, or for its catalog. It is a hash, and a collision
+  /// only makes a transaction wait without need.
   private typealias Slot = Int
 
   /// The turns that have not ended.
   private struct Register {
-    /// The last that has asked for each key, and for each catalog.
+    /// For each key and each catalog, the turn that has claimed it last.
     var latest: [Slot: Turn] = [:]
-    /// Each knows its `place` here.
+    /// All turns. Each stores its position in this array as `place`, so that it can leave quickly.
     var all: [Turn] = []
-    /// There are mostly none, and the other turns then need not be compared with each other.
+    /// The turns that claim ranges; usually none. A new turn without ranges is compared only with
+    /// these, and finds its other rivals in `latest`.
     var withRanges: [Turn] = []
   }
 

@@ -43,8 +43,9 @@ extension UInt64: KeyPart {}
 private let digitsEnd: Int128 = 100_000_000_000_000_000_000
 
 extension KeyPart where Self: FixedWidthInteger {
-  /// Twenty digits, so that numbers sort as numbers. A negative number has a minus sign and its
-  /// sum with 10²⁰: -1 is `-99999999999999999999`.
+  /// Twenty digits, so that the order of the texts is the order of the numbers. A negative number
+  /// is written as a minus sign, followed by the number plus 10²⁰. So -2 is
+  /// `-99999999999999999998`, which sorts before -1, `-99999999999999999999`.
   public var keyText: String {
     let number = Int128(self)
     return number < 0 ? "-\(digitsEnd + number)" : String(String(digitsEnd + number).dropFirst())
@@ -61,10 +62,11 @@ extension KeyPart where Self: FixedWidthInteger {
 
 // MARK: - Keys of several parts
 
-// A part is followed by ",/" unless it is the last. In a part, the comma and each byte below it are
-// written as a comma and two hexadecimal digits. So the end of a part sorts before all that a
-// longer part could have there, and keys sort as their parts do. With a plain slash, "sales-eu/"
-// would sort before "sales/". Other languages read and write these keys, so the form never changes.
+// Each part but the last is followed by ",/". Within a part, each byte up to the comma (0x2C) is
+// written as a comma and two hexadecimal digits. So ",/" sorts before anything that can continue a
+// part, and keys sort as their parts do: "sales,/" comes before "sales-eu,/". With a plain slash,
+// "sales-eu/" would come before "sales/". Other languages read and write these keys, so the form
+// never changes.
 extension String {
   static let partEnd = ",/"
   private static let escape = UInt8(ascii: ",")

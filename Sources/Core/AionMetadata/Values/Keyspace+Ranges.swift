@@ -1,8 +1,8 @@
 public import AionCatalog
 public import AionModel
 
-// The same three reads on a control plane, a snapshot and an edit. Their cost follows what they
-// return, and not the size of the keyspace.
+// `list`, `keys` and `count`, each for a control plane, a snapshot and an edit. The cost of a read
+// depends on the entries that it returns, and not on the size of the keyspace.
 
 extension CommandProposer {
   /// The first entries in the order of their keys, or the last ones.
@@ -10,7 +10,8 @@ extension CommandProposer {
   ///     let page = try await plane.list(jobs, after: last, limit: 100)
   ///     let newest = try await plane.list(jobs, reversed: true, limit: 20)
   ///
-  /// The entries of one call are of one state. To go through all of one state, use `list(_:)`.
+  /// One call returns entries of one state, but the next call may see a later state. To go through
+  /// the whole keyspace in one state, use `list(_:)`.
   ///
   /// - Parameters:
   ///   - keyspace: The entries to list.
@@ -94,8 +95,8 @@ extension AtomicEdit {
   /// The entries above `after` and below `before`, up to a limit; from the highest if `reversed`.
   /// Needs feature level 6.
   ///
-  /// The commit checks the keys only as far as the listing has gone. So if it stops at its limit,
-  /// a write behind its last key is no conflict.
+  /// The commit checks the keys only as far as the listing has gone. For example, if a listing with
+  /// `limit: 1` returns `a`, another writer may add `b` without a conflict.
   nonisolated(nonsending) public func list<Value>(
     _ keyspace: Keyspace<Value>, after: (any KeyPart)? = nil, before: (any KeyPart)? = nil,
     reversed: Bool = false, limit: Int = .max

@@ -15,9 +15,11 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
 
   /// The beginning of every stored key.
   public let prefix: String
-  /// The database with which the entries are dropped; `DatabaseID.cluster` for none.
+  /// The database that the entries belong to. They are dropped and restored with it.
+  /// `DatabaseID.cluster` means that they belong to no database.
   public let database: DatabaseID
-  /// Nil if an entry that does not decode ends its listing.
+  /// The function of `skippingInvalid`. If it is nil, an entry that does not decode ends its
+  /// listing with an error.
   private var reportInvalid: (@Sendable (String, ClusterError) -> Void)?
   private(set) var droppedFields: [String] = []
 
@@ -27,13 +29,13 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
     self.database = database
   }
 
-  /// The keyspace of the keys that begin with these parts. No part reaches into the keys of
-  /// another, whatever characters it has.
+  /// The keyspace of the keys that begin with these parts. A part matches only as a whole, whatever
+  /// characters it has.
   ///
   ///     let tables = Keyspace<Table>("table/")
   ///     try await plane.atomically { try $0.deleteAll(from: tables.within("sales")) }
   ///
-  /// This keeps the keys of `tables.within("sales/eu")`.
+  /// This does not delete the keys of `tables.within("sales/eu")`, because that is another part.
   public func within(_ first: any KeyPart, _ others: any KeyPart...) -> Keyspace {
     let parts = ([first] + others).map { String.escaped($0) + String.partEnd }
     var narrowed = Keyspace(prefix + parts.joined(), in: database)
@@ -47,8 +49,9 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
   ///
   ///     let tenants = Keyspace<Tenant>("tenant/").dropping("fax", "address.county")
   ///
-  /// - Parameter fields: Stored names, joined by dots as `Refusals.unknownField` shows them. The
-  ///   elements of an array add no name, and `*` stands for any one, such as a key of a dictionary.
+  /// - Parameter fields: The paths of the fields: their names in the JSON, joined by dots, as
+  ///   `Refusals.unknownField` shows them. An array needs no index, so `items.note` is the `note`
+  ///   of every element. `*` stands for any one name, such as a key of a dictionary.
   public func dropping(_ fields: String...) -> Keyspace {
     var narrower = self
     narrower.droppedFields += fields

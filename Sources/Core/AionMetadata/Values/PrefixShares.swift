@@ -1,10 +1,12 @@
 package import AionCatalog
 package import AionModel
 
-/// The room that the keys under a prefix take, by their next part.
+/// Finds out which keys under a prefix take the most room. It groups them by the part that follows
+/// the prefix: under `job/`, the keys `job/done/1` and `job/done/2` count for `job/done/`.
 ///
-/// A part ends at the next slash or colon, or else at a dash, dot or underscore. The keys of a part
-/// follow each other, so one pass finds the largest, in the same memory for any number of parts.
+/// A part ends at the next slash or colon. In a key without those, it ends at the next dash, dot or
+/// underscore. The keys of one part are adjacent in the sorted tree. So one pass finds the largest
+/// parts, and its memory does not grow with their number.
 package struct PrefixShares {
   package struct Share: Equatable {
     package var keys = 0
@@ -22,7 +24,7 @@ package struct PrefixShares {
   /// Of all keys, also those outside of `largest`.
   package private(set) var total = Share()
   private let limit: Int
-  /// A smaller part cannot be among the largest.
+  /// The largest part that was cut from `largest`. A part that is smaller need not be kept.
   private var least: (prefix: MetadataKey, size: ByteCount)?
 
   package var others: Share {
@@ -41,7 +43,9 @@ package struct PrefixShares {
   }
 
   private mutating func add(under prefix: MetadataKey, of state: ClusterSnapshot) {
-    // The part `a-b/` interrupts the keys of the part `a-`, so that one has a run of its own.
+    // The keys `a-a`, `a-b/x` and `a-c` sort in this order, so the part `a-b/` interrupts the keys
+    // of the part `a-`. Parts that end in a slash or colon are therefore counted in one run
+    // (major), and those that end in a dash, dot or underscore in another (minor).
     var (major, minor) = (Run(), Run())
     state.metadataRecords.elements(under: prefix).forEachValue { stored in
       let (key, size) = (stored.record.entry.key, ByteCount(stored.record.length))

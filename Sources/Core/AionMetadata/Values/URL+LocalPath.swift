@@ -5,7 +5,8 @@
 #endif
 
 extension URL {
-  /// The path of a remote URL must not name a local file. With its scheme it names none.
+  /// The path of a file URL. Any other URL is returned whole, with its scheme, so that
+  /// `https://host/data` is not mistaken for the local directory `/data`.
   package var localPath: String {
     isFileURL || scheme == nil ? absoluteURL.path(percentEncoded: false) : absoluteString
   }
