@@ -3,9 +3,14 @@ public import AionModel
 
 /// The reads and writes of the closure of `atomically`.
 ///
-/// The reads see one state, with the writes of this edit. After any error of an edit but
-/// `Refusals.invalidValue` and a cancelled read, it cannot commit, even if the closure catches it.
-/// Reads of several child tasks are made one after the other.
+/// All reads of an edit see one state of the store, together with the edit's own writes. The writes
+/// are only collected, and nobody else sees them before the commit. For example, after
+/// `put(6, at: "visits", in: counters)`, a `get` of that key through the edit returns 6, while
+/// other tasks still read 5. If the closure throws, the 6 is never stored.
+///
+/// If a call of the edit throws, the transaction cannot commit, even if the closure catches the
+/// error. There are two exceptions: `Refusals.invalidValue`, and a read that was cancelled. Several
+/// child tasks may share the edit; their reads are made one after the other.
 public final class AtomicEdit: Sendable {
   private let attempt: Attempt
   private let source: TransactionSource

@@ -2,11 +2,18 @@ import AionCatalog
 import AionModel
 import Synchronization
 
-/// One run of the closure of `atomically`: its draft, and whose turn it is to read.
+/// One run of the closure of `atomically`.
 ///
-/// The closure's own edit works on it, and so do *guests*: edits that only read, for calls through
-/// the control plane and for nested transactions. A guest may be in a task that outlives the
-/// closure. So the attempt waits for a guest's present read, and the guest then starts over.
+/// A closure can start child tasks, and can let its edit escape. So several tasks may use one
+/// `TransactionDraft`, even after the closure has returned. This type owns the draft, and keeps
+/// three rules: only one read is in progress at a time, an attempt that has failed cannot commit,
+/// and nothing joins the draft after `finish`. For example, if the closure reads two keys with
+/// `async let`, the second read waits for the first, and can then check that the first still holds.
+///
+/// Two kinds of edits use an attempt. One is the closure's own. The others are *guests*, which may
+/// only read: they serve calls such as `plane.get` in the closure, and nested transactions. A guest
+/// may run in a task that outlives the closure. `finish` then waits for the guest's present read,
+/// and the guest repeats its call outside the transaction.
 final class Attempt: Sendable {
   private struct State {
     /// Nil once the closure has ended. A task that the closure has started may hold this attempt

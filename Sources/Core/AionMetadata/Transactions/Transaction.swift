@@ -3,8 +3,18 @@ import AionModel
 
 /// Runs the closure of `atomically` until it commits.
 ///
-/// The first attempt takes a turn only for its commit. After a conflict, the closure itself runs in
-/// a turn, so that other transactions of this process cannot outdate it again.
+/// Transactions are optimistic: the store locks nothing while a closure runs, so another writer may
+/// change a key that the closure has read. Each run is an `Attempt`, which turns its reads into
+/// conditions of the commit. If a condition fails, the batch changes nothing, and this type runs
+/// the closure again. The invariant is that at most one attempt commits, and only while all that it
+/// has read is still true.
+///
+/// For example, two tasks each read a counter of 5, and put 6. The first commit applies. The
+/// condition of the second fails, so its closure runs again, reads 6, and puts 7.
+///
+/// Transactions of one process avoid such conflicts by waiting for each other (`Turn`). The first
+/// attempt takes a turn only for its commit. After a conflict, the whole closure runs in a turn, so
+/// that no other transaction of this process can outdate its reads again.
 final class Transaction {
   private let source: TransactionSource
   private var turn: Turn?

@@ -1,7 +1,15 @@
 import AionCatalog
 import AionModel
 
-/// What one attempt of a transaction has read and written so far.
+/// What one attempt of a transaction has read and written so far, and the batch that commits it.
+///
+/// The store knows no open transactions, only batches that apply as a whole or not at all. So the
+/// draft turns each read into a condition, and each write into a command. The invariant is that
+/// every answer which the closure has got from the store is covered by a condition of the batch.
+///
+/// For example, a closure reads `account/anna`, which was last written at index 3, and puts a new
+/// balance. The batch is then "check that `account/anna` has index 3; put `account/anna`". If
+/// somebody has written that key meanwhile, the check fails, and the put does not apply.
 struct TransactionDraft {
   /// The conditions of all reads so far. The next read sends a copy, with its own subject added.
   private(set) var reads = CheckedRead()

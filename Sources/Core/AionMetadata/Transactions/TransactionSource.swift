@@ -2,7 +2,17 @@ import AionCatalog
 import AionModel
 import AionPlacement
 
-/// The control plane of one transaction, through all its attempts.
+/// The control plane of one transaction, through all its attempts: it answers the reads, and sends
+/// the commit.
+///
+/// All reads of an attempt must see one state, wherever the store is. An embedded store or a cache
+/// has the state in this process, so the source takes one snapshot and reads from that. A client
+/// without a cache sends each read to a member, with the conditions of the earlier reads. For
+/// example, the read of `ben` carries "`anna` has index 3", and the member answers only if that
+/// still holds. Otherwise the attempt ends with a conflict.
+///
+/// A transaction also keeps to one log. If the group is restored between a read and the commit, the
+/// indexes that were read mean nothing there, and the transaction ends with an error.
 // An edit lets one task read at a time, and none once it is finished.
 final class TransactionSource: @unchecked Sendable {
   /// A box around a snapshot. Passing the box retains one object, whereas passing the snapshot
