@@ -34,7 +34,7 @@ func openCarefully(directory: String) async throws -> DurableControlPlane {
   var configuration = DurableConfiguration()
   configuration.mustExist = true
   configuration.refusesCopies = true
-  configuration.maximumFeatureLevel = 5
+  configuration.maximumFeatureLevel = 6
   let plane = try await DurableControlPlane.open(at: directory, configuration: configuration)
   return plane
 }

@@ -3,7 +3,7 @@ public import AionModel
 import Synchronization
 
 extension CommandProposer {
-  /// Runs `body` while no other task or process holds this key. Needs feature level 5.
+  /// Runs `body` while no other task or process holds this key.
   ///
   ///     let owners = Keyspace<HoldOwner>("owner/")
   ///     try await plane.whileHolding("scheduler", in: owners) { _ in

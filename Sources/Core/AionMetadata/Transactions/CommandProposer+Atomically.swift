@@ -3,7 +3,7 @@ public import AionModel
 
 extension CommandProposer {
   /// Runs a transaction on your metadata and the catalog. It is strictly serializable, and commits
-  /// as one log entry. Needs feature level 5.
+  /// as one log entry.
   ///
   ///     try await plane.atomically { edit in
   ///       let count = try await edit.get("visits", from: counters) ?? 0

@@ -93,7 +93,6 @@ extension ClusterSnapshot {
 
 extension AtomicEdit {
   /// The entries above `after` and below `before`, up to a limit; from the highest if `reversed`.
-  /// Needs feature level 6.
   ///
   /// The commit checks the keys only as far as the listing has gone. For example, if a listing with
   /// `limit: 1` returns `a`, another writer may add `b` without a conflict.
@@ -114,7 +113,7 @@ extension AtomicEdit {
     try await collect(keyspace.listingOfKeys(after, before, reversed: reversed, limit: limit))
   }
 
-  /// The number of keys above `after` and below `before`. Needs feature level 6.
+  /// The number of keys above `after` and below `before`.
   ///
   /// The commit checks only that number, so a new value of a key is no conflict.
   nonisolated(nonsending) public func count<Value>(

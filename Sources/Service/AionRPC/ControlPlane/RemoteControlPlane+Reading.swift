@@ -53,9 +53,9 @@ extension RemoteControlPlane {
     try await answer(to: .lease(shard)).leases.first
   }
 
-  /// Removes one shard. Needs feature level 1, to which `aionctl upgrade --apply` raises a group.
+  /// Removes one shard.
   ///
-  /// - Throws: `unknownShard`, `ambiguousShard`; `other` with the code 0A000 below that level.
+  /// - Throws: `unknownShard`, `ambiguousShard`.
   @discardableResult
   public func removeShard(_ shard: ShardReference) async throws(ClusterError) -> CatalogVersion {
     let key = try await key(of: shard)

@@ -105,7 +105,7 @@ extension DropTarget {
 
 extension CommandProposer {
   /// Drops a table or a database, and keeps its records and rows for `undrop`. Its name is free at
-  /// once. Needs feature level 3.
+  /// once.
   ///
   /// - Parameter until: When the leader purges it. For nil a server takes its setting
   /// `nodes.keep_dropped`. Without a server only `purge` ends the keeping.

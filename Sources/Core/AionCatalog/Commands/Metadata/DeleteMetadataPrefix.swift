@@ -35,7 +35,7 @@ struct DeleteMetadataPrefix: CatalogCommand {
 }
 
 extension CommandProposer {
-  /// Removes all entries with keys that begin with `prefix`, at once. Needs feature level 5.
+  /// Removes all entries with keys that begin with `prefix`, at once.
   ///
   /// - Returns: Whether there were any.
   /// - Throws: `Refusals.invalidArgument` for an empty prefix; `unknownDatabase`.

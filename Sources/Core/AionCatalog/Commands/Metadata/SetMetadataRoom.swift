@@ -63,7 +63,7 @@ extension ClusterSnapshot {
 }
 
 extension CommandProposer {
-  /// Sets the most that all metadata may take, which is 256 MiB at first. Needs feature level 6.
+  /// Sets the most that all metadata may take, which is 256 MiB at first.
   ///
   /// Each member keeps all of it in memory. One whose memory or disk is too small for the room
   /// warns in its events and its status.

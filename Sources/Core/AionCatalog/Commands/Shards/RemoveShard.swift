@@ -34,11 +34,9 @@ struct RemoveShard: CatalogCommand {
 }
 
 extension MetadataWriter where Self: CommandProposer {
-  /// Removes one shard. Needs feature level 1. In one process the first call raises the level;
-  /// release 0.1.0 cannot open the directory afterwards. In a group, `aionctl upgrade --apply`
-  /// raises it.
+  /// Removes one shard.
   ///
-  /// - Throws: `unknownShard`, `ambiguousShard`; `Refusals.needsFeatureLevel` below that level.
+  /// - Throws: `unknownShard`, `ambiguousShard`.
   @discardableResult
   public func removeShard(_ shard: ShardReference) async throws(ClusterError) -> CatalogVersion {
     try await propose(.removeShard(try await key(of: shard))).catalogVersion

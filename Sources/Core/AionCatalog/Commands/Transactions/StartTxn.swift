@@ -54,7 +54,7 @@ struct StartTxn: CatalogCommand {
 
 extension TxnCoordinator where Self: CommandProposer {
   /// Begins a transaction on shards that exist, and records its coordinator and the time, so that
-  /// `aionctl txns` shows it if it is left behind. Needs feature level 2.
+  /// `aionctl txns` shows it if it is left behind.
   ///
   /// - Throws: `unknownShard`, `unknownNode`, `invalidScope`.
   public func begin(_ scope: TxnScope, coordinator: NodeID) async throws(ClusterError) -> TxnID {
