@@ -38,7 +38,7 @@ let cryptoExtras = Target.Dependency.product(
   name: "CryptoExtras", package: "swift-crypto", condition: .when(traits: ["PostgreSQL"]))
 let x509 = Target.Dependency.product(name: "X509", package: "swift-certificates")
 
-// Each list is a folder of Sources. A target names only what stands above it here.
+// Each list is a folder of Sources. Tests/TidyTests/Rules/Layers.swift says what each may import.
 
 // C, and the libraries of the system.
 let system: [Target] = [

@@ -20,7 +20,7 @@ package struct CommandSubjects {
   /// Shards that the command names and does not change.
   var shards: [ShardKey] = []
   var replicas: ReplicaChange?
-  /// Whether it changes only records of which releases before feature level 2 are not told.
+  /// Whether it moves neither the catalog version nor the placement epoch.
   package var movesNoVersion = false
   /// A dropped table or database that the command brings back or purges, with all its shards.
   var kept: DropTarget?
