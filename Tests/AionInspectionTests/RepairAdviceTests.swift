@@ -195,6 +195,7 @@ struct RepairAdviceTests {
     #expect(shellWord("/var/lib/aion.new") == "/var/lib/aion.new")
     #expect(shellWord("/mnt/my disk") == "'/mnt/my disk'")
     #expect(shellWord("it's") == #"'it'\''s'"#)
+    #expect(shellWord("a'\u{301}") == "'a'\\''\u{301}'")
     #expect(shellWord("-a") == "'-a'")
     #expect(shellWord("") == "''")
   }

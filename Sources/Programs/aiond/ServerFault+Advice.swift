@@ -1,5 +1,6 @@
 import AionCluster
 import AionLog
+import AionModel
 import AionRPC
 import AionServer
 
@@ -80,6 +81,6 @@ extension ServerFault {
 
   /// A path as one word of a shell command.
   private func quoted(_ path: String) -> String {
-    "'" + path.replacing("'", with: #"'\''"#) + "'"
+    "'" + path.escaping("'", as: #"'\''"#) + "'"
   }
 }

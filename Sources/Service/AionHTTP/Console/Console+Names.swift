@@ -76,13 +76,3 @@ extension Substring {
     }
   }
 }
-
-extension String {
-  /// As one word of a shell command.
-  var forShell: String {
-    let isPlain =
-      !hasPrefix("-")
-      && allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-._/".contains($0)) }
-    return isPlain ? self : "'" + replacing("'", with: #"'\''"#) + "'"
-  }
-}

@@ -81,13 +81,13 @@ extension Console {
   private func drain(of id: NodeID) -> HTML {
     guard let drain = status.drains.first(where: { $0.node == id }) else {
       return
-        "<p>It is not being drained. \(command("aionctl nodes drain \(id.name.forShell)"))</p>"
+        "<p>It is not being drained. \(command("aionctl nodes drain \(shellWord(id.name))"))</p>"
     }
     guard drain.replicasLeft > 0 else {
       return
         """
         <p>\(Condition.good.badge("empty")) \
-        \(command("aionctl nodes remove \(id.name.forShell)"))</p>
+        \(command("aionctl nodes remove \(shellWord(id.name))"))</p>
         """
     }
     return "<p>\(progress(of: drain))</p>\(HTML.list([drain.obstacle].compactMap(\.self)))"

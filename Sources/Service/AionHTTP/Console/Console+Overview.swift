@@ -45,7 +45,7 @@ extension Console {
     case .restore: command = "aionctl shards confirm"
     case .node(let node):
       text = "<a href=\"/console/node?name=\(query: node)\">\(text)</a>"
-      command = "aionctl shards list --node \(node.name.forShell)"
+      command = "aionctl shards list --node \(shellWord(node.name))"
     case .shards(let cause):
       text = "<a href=\"/console/problems?cause=\(String(describing: cause))\">\(text)</a>"
       command = "aionctl shards list --problems"

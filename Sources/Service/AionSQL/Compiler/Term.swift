@@ -1,3 +1,5 @@
+import AionModel
+
 /// A compiled expression: SQLite's SQL, with PostgreSQL's type and column name.
 struct Term {
   enum Origin {
@@ -79,7 +81,7 @@ struct Scope {
 
 extension String {
   /// The text as a quoted identifier.
-  var quotedName: String { "\"\(replacing("\"", with: "\"\""))\"" }
+  var quotedName: String { "\"\(escaping("\"", as: "\"\""))\"" }
 }
 
 extension SQLType {

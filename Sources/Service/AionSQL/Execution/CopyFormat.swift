@@ -1,3 +1,5 @@
+import AionModel
+
 /// How `COPY … TO STDOUT` writes a row (PostgreSQL's manual, `COPY`).
 package struct CopyFormat: Hashable, Sendable {
   var isCSV = false
@@ -18,8 +20,10 @@ package struct CopyFormat: Hashable, Sendable {
   private func quoted(_ text: String, _ delimiter: Character, _ null: String) -> String {
     let isPlain =
       text != null && text != "\\."
-      && !text.contains { $0 == delimiter || $0 == "\"" || $0.isNewline }
-    return isPlain ? text : "\"\(text.replacing("\"", with: "\"\""))\""
+      && !text.unicodeScalars.contains {
+        Character($0) == delimiter || $0 == "\"" || Character($0).isNewline
+      }
+    return isPlain ? text : "\"\(text.escaping("\"", as: "\"\""))\""
   }
 
   private func escaped(_ text: String, _ delimiter: Character) -> String {

@@ -1,3 +1,5 @@
+import AionModel
+
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -176,8 +178,8 @@ extension ScalarFunction {
         SQLValue((values[0].text ?? "").utf8.starts(with: (values[1].text ?? "").utf8))
       },
       "quote_literal": ScalarFunction([.text], .text) { _, values in
-        let text = (values[0].text ?? "").replacing("'", with: "''")
-        let escaped = text.replacing("\\", with: "\\\\")
+        let text = (values[0].text ?? "").escaping("'", as: "''")
+        let escaped = text.escaping("\\", as: "\\\\")
         return SQLValue(text == escaped ? "'\(text)'" : "E'\(escaped)'")
       },
       "quote_ident": ScalarFunction([.text], .text) { _, values in

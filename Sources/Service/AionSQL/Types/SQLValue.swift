@@ -1,3 +1,5 @@
+import AionModel
+
 /// A value in a running query, as SQLite stores it: booleans are 0 and 1, times are microseconds
 /// since 2000-01-01 UTC, intervals are microseconds, and arrays are JSON.
 package enum SQLValue: Hashable, Sendable {
@@ -31,7 +33,7 @@ package enum SQLValue: Hashable, Sendable {
     case .real(let number) where number.isNaN: "NULL"
     case .real(let number) where number.isInfinite: number > 0 ? "9e999" : "-9e999"
     case .real(let number): "\(number)"
-    case .text(let text): "'\(text.replacing("'", with: "''"))'"
+    case .text(let text): "'\(text.escaping("'", as: "''"))'"
     }
   }
 
