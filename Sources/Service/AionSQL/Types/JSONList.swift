@@ -36,61 +36,6 @@ package enum JSONList {
   }
 }
 
-/// The text format of arrays: `{1,NULL,"two words"}`.
-enum ArrayText {
-  static func text(of elements: [String?], isVector: Bool) -> String {
-    if isVector { return elements.map { $0 ?? "" }.joined(separator: " ") }
-    return "{" + elements.map { $0.map(quoted) ?? "NULL" }.joined(separator: ",") + "}"
-  }
-
-  private static func quoted(_ text: String) -> String {
-    let isPlain = text.utf8.allSatisfy { !" {},\"\\\t\n\r".utf8.contains($0) }
-    if isPlain, !text.isEmpty, text.lowercased() != "null" { return text }
-    return "\"" + text.replacing("\\", with: "\\\\").replacing("\"", with: "\\\"") + "\""
-  }
-
-  /// - Returns: nil unless the text is a one-dimensional array.
-  static func elements(of text: String) -> [String?]? {
-    let characters = Array(text.utf8)
-    guard characters.first == UInt8(ascii: "{"), characters.last == UInt8(ascii: "}"),
-      characters.count >= 2
-    else { return nil }
-    let body = characters[1..<characters.count - 1]
-    if body.allSatisfy({ $0 == 0x20 }) { return [] }
-    var elements: [String?] = []
-    var (element, isQuoted, wasQuoted, isEscaped): ([UInt8], Bool, Bool, Bool) = (
-      [], false, false, false
-    )
-    let finish = {
-      let text = String(decoding: element, as: UTF8.self)
-      let plain = text.trimmed
-      elements.append(wasQuoted ? text : plain.lowercased() == "null" ? nil : plain)
-      (element, wasQuoted) = ([], false)
-    }
-    for byte in body {
-      if isEscaped {
-        element.append(byte)
-        isEscaped = false
-      } else if byte == UInt8(ascii: "\\") {
-        isEscaped = true
-      } else if byte == UInt8(ascii: "\"") {
-        isQuoted.toggle()
-        wasQuoted = true
-      } else if isQuoted {
-        element.append(byte)
-      } else if byte == UInt8(ascii: ",") {
-        finish()
-      } else if byte == UInt8(ascii: "{") || byte == UInt8(ascii: "}") {
-        return nil
-      } else if !wasQuoted || byte != 0x20 {
-        element.append(byte)
-      }
-    }
-    finish()
-    return isQuoted || isEscaped ? nil : elements
-  }
-}
-
 extension String {
   /// Trims the text and collapses each run of white space, on which a regular expression would
   /// backtrack.
