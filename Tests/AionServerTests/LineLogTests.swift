@@ -37,6 +37,14 @@ struct LineLogTests {
       line(.text, "cannot read a\nb", ["from": "c\u{1b}d"])
         == "2026-06-11T12:34:56.789Z info cannot read a\\nb from=\"c\\u001bd\"\n")
   }
+
+  @Test("Metadata repeats no key of a JSON line")
+  func repeatedKeys() {
+    #expect(
+      line(.json, "raised", ["level": "6", "level_": "7", "time": "1s"])
+        == #"{"time":"2026-06-11T12:34:56.789Z","level":"info","logger":"aiond","#
+        + #""message":"raised","level__":"6","level_":"7","time_":"1s"}"# + "\n")
+  }
 }
 
 private final class Written: Sendable {

@@ -54,7 +54,14 @@ package struct LineLogHandler: LogHandler {
       ("time", time), ("level", "\(event.level)"), ("logger", label),
       ("message", message(of: event)),
     ]
-    return "\(JSONValue.object((head + pairs).map { JSONValue.Member($0, .text($1)) }))\n"
+    let rest = pairs.map { key, value in
+      // A reader of JSON keeps only one of two equal keys, so `level` becomes `level_`.
+      guard head.contains(where: { $0.0 == key }) else { return (key, value) }
+      var free = key + "_"
+      while pairs.contains(where: { $0.0 == free }) { free += "_" }
+      return (free, value)
+    }
+    return "\(JSONValue.object((head + rest).map { JSONValue.Member($0, .text($1)) }))\n"
   }
 }
 
