@@ -29,9 +29,9 @@ package struct Certificate: Hashable, Sendable {
     notBefore = WallTime(secondsSince1970: certificate.notValidBefore)
     notAfter = WallTime(secondsSince1970: certificate.notValidAfter)
     serial = CertificateSerial(certificate.serialNumber)
-    name = Self.name(of: certificate)
     encoded = (try? certificate.toDERBytes()) ?? []
     lineage = Lineage(encoded)
+    name = lineage.commonName
   }
 
   /// The certificates in a PEM file, of which there is at least one.
@@ -42,13 +42,6 @@ package struct Certificate: Hashable, Sendable {
   /// How the log names it as the author of a change.
   package var credential: String {
     "certificate \(name.isEmpty ? "" : "of \(name), ")\(serial) (\(claims))"
-  }
-
-  /// NIOSSL has it in the description only: `…;common_name=anna;alternative_names=…`.
-  private static func name(of certificate: NIOSSLCertificate) -> String {
-    let text = "\(certificate)"
-    guard let label = text.firstRange(of: ";common_name=") else { return "" }
-    return String(text[label.upperBound...].prefix { $0 != ";" && $0 != ">" })
   }
 
   private static func host(_ name: _SubjectAlternativeName) -> String? {

@@ -39,6 +39,16 @@ package struct Lineage: Hashable, Sendable {
     }
   }
 
+  /// The holder's last common name, which is the most specific one; empty if it has none.
+  var commonName: String {
+    let attributes = (try? BER.parse(holder.name))?.children.flatMap(\.children) ?? []
+    let fields = attributes.map(\.children).last { fields in
+      fields.first.flatMap { try? ASN1ObjectIdentifier(berEncoded: $0) } == [2, 5, 4, 3]
+    }
+    guard case .primitive(let bytes)? = fields?.last?.content else { return "" }
+    return String(decoding: bytes, as: UTF8.self)
+  }
+
   /// Whether it names the other one as its issuer. The signature is not checked.
   package func names(issuer other: Lineage) -> Bool {
     issuer == other.holder.name && allowsKey(of: other)
