@@ -58,21 +58,26 @@ extension Scan {
 
 extension Route {
   /// A list in pages, which all show one state.
+  ///
+  /// - Parameter noun: What it lists, if that is not `name` in small letters.
   static func list<Key: Sendable, Record>(
     _ path: String, _ name: String, _ key: Form<Key>, _ form: Form<Found<Record>>,
+    noun: String? = nil, isReversible: Bool = false,
     weight: @escaping @Sendable (Record) -> Int = { _ in 0 },
     scan: @escaping @Sendable (Fields) throws -> Scan<Key, Record>
   ) -> Route {
+    let bound = isReversible ? "after, or as before if reversed" : "after"
     let page = Form<ListPage<Found<Record>>>.shape("\(name)Page") {
       Property("items", .list(of: form)) { $0.items }
       Property(
-        maybe: "next", .text, "Pass it as after, even if this page is empty; none on the last page."
+        maybe: "next", .text,
+        "Pass it as \(bound), even if this page is empty; none on the last page."
       ) { $0.next }
       Property("index", .id, "Of the state. Changes after it begin at the next one.") { $0.index }
     }
     let position = key.position
-    return Route(.GET, path, "list\(name)", "List the \(name.lowercased()).", answer: page) {
-      fields in
+    let summary = "List the \(noun ?? name.lowercased())."
+    return Route(.GET, path, "list\(name)", summary, answer: page) { fields in
       let scan = try scan(fields)
       let after = try fields.take(
         "after", position, "The next of the page before; after 410, list again. Or a plain key.")

@@ -5,11 +5,11 @@ import NIOHTTP1
 
 extension Route {
   static let metadata: [Route] = [
-    list("/metadata", "Metadata", .bytes, .entry, weight: { $0.value.count }) {
+    list("/metadata", "Metadata", .bytes, .entry, isReversible: true, weight: { $0.value.count }) {
       try scanOfEntries($0)
     }.openToKeys(checking: checkRange),
     Route(
-      .GET, "/metadata/{key}", "getMetadata", "Read an entry of the engine's metadata.",
+      .GET, "/metadata/{key}", "getMetadata", "Read the value of a key.",
       schema: Form<Found<MetadataEntry>>.entry.schema
     ) { fields in
       let key = try fields.need("key", .bytes)
@@ -30,8 +30,10 @@ extension Route {
       try rights.check(
         reading: MetadataKey(database: fields.database(), bytes: fields.need("key", .bytes)))
     },
-    list("/metadata-keys", "MetadataKeys", .bytes, .key) { try scanOfEntries($0) }
-      .openToKeys(checking: checkRange),
+    list("/metadata-keys", "MetadataKeys", .bytes, .key, noun: "keys", isReversible: true) {
+      try scanOfEntries($0)
+    }
+    .openToKeys(checking: checkRange),
     Route(.GET, "/metadata-count", "countMetadata", "Count keys.", answer: .keyCount) { fields in
       let range = try fields.keyRange().after(fields.bound("after", "Only keys above it."))
       let freshness = try fields.freshness()

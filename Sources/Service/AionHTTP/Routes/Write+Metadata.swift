@@ -9,14 +9,14 @@ extension Write {
 
   static let ofKeys: [Write] = [
     Write(
-      "putMetadata", .PUT, "/metadata/{key}", "Store a value of the engine.",
+      "putMetadata", .PUT, "/metadata/{key}", "Store a value under a key.",
       command: {
         .putMetadata(
           try $0.need("key", .bytes), value: try $0.bytes("value", text: "text", base64: "base64"),
           in: try $0.database(), expecting: try $0.take("expecting", .id, expecting))
       }),
     Write(
-      "deleteMetadata", .DELETE, "/metadata/{key}", "Remove a value of the engine.",
+      "deleteMetadata", .DELETE, "/metadata/{key}", "Remove a key and its value.",
       command: {
         .deleteMetadata(
           try $0.need("key", .bytes), in: try $0.database(),
