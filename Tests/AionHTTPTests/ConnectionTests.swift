@@ -117,4 +117,21 @@ struct ConnectionTests {
       }
     }
   }
+
+  @Test("A target may be a whole URL, whose host counts in place of the header")
+  func absoluteForm() async throws {
+    try await withWebGroup { servers, _ in
+      let api = try WebClient(servers[0]).port
+      let pages = try #require(servers[0].pagesAddress).port
+      for (port, target, host, status) in [
+        (api, "http://localhost/v1/nodes?limit=1", "localhost", 200),
+        (api, "HTTP://localhost:\(api)/v1/nodes", "other.example", 200),
+        (api, "http://other.example/v1/nodes", "localhost", 403),
+        (pages, "http://localhost/healthz", "localhost", 200),
+      ] {
+        let request = HTTPConnection.request("GET", target, headers: ["host": host])
+        #expect(await HTTPConnection.ask(request, port: port)?.status == status, "\(target)")
+      }
+    }
+  }
 }

@@ -70,6 +70,21 @@ extension HTTPRequestHead {
     !isKeepAlive || method == .CONNECT || headers.contains(name: "upgrade") && !offersUpgrade
   }
 
+  /// The request with only path and query in its target. The host of a target such as
+  /// `http://host/v1/nodes` replaces the header `Host` (RFC 9112, 3.2.2).
+  var inOriginForm: HTTPRequestHead {
+    guard uri.utf8.first != UInt8(ascii: "/"),
+      let scheme = ["http://", "https://"].first(where: uri.lowercased().hasPrefix)
+    else { return self }
+    let rest = uri.utf8.dropFirst(scheme.utf8.count)
+    let authority = rest.prefix { !"/?".utf8.contains($0) }
+    let path = rest[authority.endIndex...]
+    var head = self
+    head.uri = (path.first == UInt8(ascii: "/") ? "" : "/") + String(decoding: path, as: UTF8.self)
+    head.headers.replaceOrAdd(name: "host", value: String(decoding: authority, as: UTF8.self))
+    return head
+  }
+
   /// All values of a header, as one; nil without the header.
   subscript(header name: String) -> String? {
     let values = headers[name]

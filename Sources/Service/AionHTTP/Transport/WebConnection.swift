@@ -155,7 +155,7 @@ extension WebConnection {
     switch (phase, input) {
     case (.lingering, _): break
     case (_, .failure(let problem)): send(problem.reply, isEarly: true)
-    case (_, .success(.head(let head))): begin(head)
+    case (_, .success(.head(let head))): begin(head.inOriginForm)
     case (.receiving(.accepted(let sender, _)), .success(.body(let part))):
       lastProgress = .now()
       body += part.readableBytesView
