@@ -17,6 +17,12 @@ extension AccessToken {
       + "\(Limits.metadataKeyLength.bytes) bytes each, and at most \(name); write a blank as \\x20"
   }
 
+  /// Why a prefix of the line is probably not meant literally; nil if all are.
+  static func mistake(inPrefixesOf line: TextLine) -> String? {
+    line.words().dropFirst(2).filter { $0.hasPrefix("read=") || $0.hasPrefix("write=") }
+      .compactMap(KeyRights.mistake(inPrefix:)).first
+  }
+
   /// Reads `role token`, and after it `name=NAME`; nil for any other line. The role `keys` also
   /// has `read=PREFIX` and `write=PREFIX`, as often as needed.
   ///

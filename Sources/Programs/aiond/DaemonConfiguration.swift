@@ -193,6 +193,9 @@ private struct DaemonAccess {
     }
     var found: [AccessToken] = []
     for line in lines where !line.isRemark {
+      if let mistake = AccessToken.mistake(inPrefixesOf: line) {
+        throw .configuration("tokens: line \(line.number) of \(tokenFile): \(mistake)")
+      }
       guard let token = AccessToken(line) else {
         throw .configuration(
           "tokens: line \(line.number) of \(tokenFile) is not \(AccessToken.form(of: line))")

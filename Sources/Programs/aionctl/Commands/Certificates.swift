@@ -206,6 +206,7 @@ extension Certificates {
 
     private func rights() throws -> KeyRights {
       func prefix(_ text: String) throws -> [UInt8] {
+        if let mistake = KeyRights.mistake(inPrefix: text) { throw ValidationError(mistake) }
         let bytes = try [UInt8](argument: text)
         guard (1...Limits.metadataKeyLength.bytes).contains(bytes.count) else {
           throw ValidationError("a prefix has 1 to \(Limits.metadataKeyLength.bytes) bytes")
