@@ -150,4 +150,23 @@ struct SetAsideTests {
       await group.close()
     }
   }
+
+  @Test("Nothing moves if the log is a bind mount", .linux)
+  func bindMount() async throws {
+    func unshared(_ script: String, _ words: [String] = []) async throws -> Ended {
+      try await Ended("sh", ["-c", #"exec unshare -rm sh -ec "$@""#, "sh", script] + words)
+    }
+    // Not every system lets a test make a mount point.
+    guard try await unshared("true").status == 0 else { return }
+    try await Machine.run { machine in
+      try await machine.write("old")
+      let aiond = try #require(Program.find("aiond"))
+      let ended = try await unshared(
+        #"mount --bind "$0" "$0"; exec "$@""#,
+        [machine.data + "/log", aiond, "bootstrap", "--set-aside"] + machine.settings)
+      #expect(ended.status == 74)
+      #expect((ended.output + ended.errors).contains("a mount point"), "\(ended)")
+      #expect(try machine.keys() == ["old"])
+    }
+  }
 }

@@ -45,7 +45,11 @@ extension PosixLogDirectory {
     guard let found = try status(of: name), isFolder(name) else {
       return try status(of: name).map { $0.st_mode & S_IFMT != S_IFLNK } ?? true
     }
-    try directory(name, creating: false).checkOwner()
+    let folder = try directory(name, creating: false)
+    try folder.checkOwner()
+    // A bind mount may have the device of its parent. No system renames `.`, but Linux first
+    // compares the two mounts, and so tells them apart.
+    if renameat(folder.descriptor, ".", descriptor, ".") != 0, errno == EXDEV { return false }
     _ = try retrying(.rename, child(name)) { Int(faccessat(descriptor, name, W_OK, 0)) }
     return try found.st_dev == status(of: ".")?.st_dev
   }
