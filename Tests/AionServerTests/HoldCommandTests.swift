@@ -58,6 +58,21 @@ struct HoldCommandTests {
     }
   }
 
+  @Test("The command gets its arguments byte for byte, and may be a script without #!")
+  func asInShell() async throws {
+    try await withGroup { rig, _ in
+      let script = #"""
+        echo 'printf %s "$1" | od -An -tx1' >"$0"; chmod +x "$0"
+        $CTL hold job -- "$0" "$(printf 'a\377')"; echo $?
+        $CTL metadata get -- "$(printf 'a\377')"; echo $?
+        """#
+      let ended = try await Ended(
+        "sh", ["-c", script, "\(rig.folder)/script"], environment: environment(for: 1, of: rig))
+      let words = ended.output.split(whereSeparator: \.isWhitespace)
+      #expect(words == ["61", "ff", "0", "64"], "\(ended.errors)")
+    }
+  }
+
   @Test("Every write of metadata needs the hold, and each hold around it, unless it is unfenced")
   func fencedByDefault() async throws {
     try await withGroup { rig, plane in

@@ -44,11 +44,12 @@ struct AionCtl: AsyncParsableCommand {
     StandardStreams.prepare()
     JSONMessages.turnOn(for: "aionctl", ifAmong: CommandLine.arguments)
     do {
-      try ArgumentCheck.run()
+      try ArgumentCheck.runBeforeParsing()
       let arguments = try LeadingOptions.moved(
         Array(CommandLine.arguments.dropFirst()), in: Self.self)
       try checkSubcommand(in: arguments)
       var command = try await asyncParseAsRoot(arguments)
+      try ArgumentCheck.run(for: command)
       if var command = command as? any AsyncParsableCommand {
         try await command.run()
       } else {

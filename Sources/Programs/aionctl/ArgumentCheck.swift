@@ -3,17 +3,33 @@ import ArgumentParser
 /// Checks the arguments as the system passes them. Swift replaces bytes that are not UTF-8, and a
 /// name would be stored with the replacements.
 enum ArgumentCheck {
-  /// - Throws: What is wrong with them.
-  static func run() throws {
-    let count = Int(CommandLine.argc)
+  /// The bytes of each argument after the program's name.
+  static var arguments: [[UInt8]] {
+    (0..<Int(CommandLine.argc)).dropFirst().compactMap { place in
+      guard let text = CommandLine.unsafeArgv[place] else { return nil }
+      return sequence(first: text) { $0 + 1 }.prefix { $0.pointee != 0 }
+        .map { UInt8(truncatingIfNeeded: $0.pointee) }
+    }
+  }
+
+  /// Checks the arguments before `--`. Only the parser knows whether the others are our own.
+  static func runBeforeParsing() throws {
     // The program's name is always there, unless Swift does not find the arguments.
-    guard count > 0 else { throw ValidationError("the arguments cannot be read; mount /proc") }
-    for place in 1..<count {
-      guard let bytes = CommandLine.unsafeArgv[place] else { continue }
-      guard String(validatingCString: bytes) != nil else {
-        throw ValidationError(
-          "'\(String(cString: bytes))' is not UTF-8; write it in that encoding")
-      }
+    guard CommandLine.argc > 0 else {
+      throw ValidationError("the arguments cannot be read; mount /proc")
+    }
+    try check(arguments.prefix { !$0.elementsEqual("--".utf8) })
+  }
+
+  /// Checks all arguments but those that `hold` passes on to its command.
+  static func run(for parsed: any ParsableCommand) throws {
+    try check(arguments.dropLast((parsed as? HoldCommand)?.command.count ?? 0))
+  }
+
+  private static func check(_ arguments: ArraySlice<[UInt8]>) throws {
+    for bytes in arguments where String(validating: bytes, as: UTF8.self) == nil {
+      throw ValidationError(
+        "'\(String(decoding: bytes, as: UTF8.self))' is not UTF-8; write it in that encoding")
     }
   }
 }

@@ -52,7 +52,9 @@ struct HoldCommand: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let child = ChildCommand(command, killAfter: try time(killAfter, "--kill-after"))
+    // The parser has replaced the bytes that are not UTF-8, which a file's name may have.
+    let words = Array(ArgumentCheck.arguments.suffix(command.count))
+    let child = ChildCommand(words, killAfter: try time(killAfter, "--kill-after"))
     ChildCommand.trapSignals()
     let ending = try await connection.run { plane in
       let holding = Task { try await run(child, on: plane) }

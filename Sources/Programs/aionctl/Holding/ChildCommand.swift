@@ -27,18 +27,24 @@ final class ChildCommand: Sendable {
     case ended
   }
 
-  private let arguments: [String]
+  private let arguments: [[UInt8]]
   private let killAfter: Duration
   private let launcher = Launcher()
   private let stage = Mutex(Stage.waiting)
 
   /// Make it before any connection.
-  init(_ arguments: [String], killAfter: Duration) {
+  init(_ arguments: [[UInt8]], killAfter: Duration) {
     self.arguments = arguments
     self.killAfter = killAfter
   }
 
-  static var nameOfParent: String { "\(ProcessInfo.processInfo.hostName), process \(getpid())" }
+  static var nameOfParent: String {
+    // Foundation's name of the host may wait for DNS on macOS.
+    var name = [CChar](repeating: 0, count: 257)
+    _ = gethostname(&name, 256)
+    let bytes = name.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) }
+    return "\(String(decoding: bytes, as: UTF8.self)), process \(getpid())"
+  }
 
   /// Set if a signal has kept the command from starting.
   var interruption: Job.Ending? {
@@ -80,12 +86,12 @@ final class ChildCommand: Sendable {
           }
           SignalTrap.trap(Job.terminalSignals)
           var group: pid_t = 0
-          let error = launcher.spawn(arguments, environment, as: &group)
+          let error = launcher.start(arguments, environment, as: &group)
           guard error == 0 else {
             SignalTrap.release(Job.terminalSignals)
             stage = .ended
-            StandardError.print(
-              "aionctl: cannot run \(arguments[0].shown): \(OutputFailure(error))")
+            let name = String(decoding: arguments[0], as: UTF8.self)
+            StandardError.print("aionctl: cannot run \(name.shown): \(OutputFailure(error))")
             return caller.resume(returning: .exited(error == ENOENT ? 127 : 126))
           }
           let watchdog = launcher.startWatchdog(for: group)

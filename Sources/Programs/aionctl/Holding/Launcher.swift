@@ -20,7 +20,7 @@ struct Launcher {
     var watchdog: pid_t = 0
     let script = ["/bin/sh", "-c", #"read -r line; kill -s KILL -- "$1""#, "watchdog", "-\(group)"]
     guard pipe(&ends) == 0,
-      spawn(script, [:], reading: ends[0], as: &watchdog) == 0
+      spawn(script.map { Array($0.utf8) }, [:], reading: ends[0], as: &watchdog) == 0
     else {
       StandardError.print("aionctl: warning: without /bin/sh, the command may outlive aionctl")
       return nil
@@ -31,9 +31,19 @@ struct Launcher {
   /// This program has a few connections, and each gets the lowest free number.
   private static var openDescriptors: [Int32] { (3..<1_024).filter { fcntl($0, F_GETFD) != -1 } }
 
+  /// Starts a user's command. As with `execvp`, a file without `#!` is a script for the shell.
+  ///
   /// - Returns: 0, or the system's error.
-  func spawn(
-    _ words: [String], _ environment: [String: String], reading input: Int32? = nil,
+  func start(_ words: [[UInt8]], _ environment: [String: String], as process: inout pid_t) -> Int32
+  {
+    let error = spawn(words, environment, as: &process)
+    guard error == ENOEXEC else { return error }
+    let shell = ["/bin/sh", "-c", #"exec "$@""#, "aionctl"].map { Array($0.utf8) }
+    return spawn(shell + words, environment, as: &process)
+  }
+
+  private func spawn(
+    _ words: [[UInt8]], _ environment: [String: String], reading input: Int32? = nil,
     as process: inout pid_t
   ) -> Int32 {
     #if canImport(Darwin)
@@ -59,9 +69,10 @@ struct Launcher {
     posix_spawnattr_setsigdefault(&attributes, &signals)
     posix_spawnattr_setflags(
       &attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP))
-    let argv = words.map { strdup($0) } + [nil]
+    let texts = words.map { $0.map { CChar(truncatingIfNeeded: $0) } + [0] }
+    let argv = texts.map { strdup($0) } + [nil]
     let envp = environment.map { strdup("\($0)=\($1)") } + [nil]
     defer { for text in argv + envp { free(text) } }
-    return posix_spawnp(&process, words[0], &actions, &attributes, argv, envp)
+    return posix_spawnp(&process, texts[0], &actions, &attributes, argv, envp)
   }
 }
