@@ -61,6 +61,23 @@ final class MetadataToolTests {
     }
   }
 
+  @Test("An import names the member of a line that is wrong")
+  func wrongMember() async throws {
+    try await members.withServer { server in
+      for (line, reason) in [
+        (#"{"text":""}"#, #""key" is missing"#),
+        (#"{"key":"c"}"#, #""text" or "base64" is missing"#),
+        (#"{"key":"c","text":null}"#, #""text" is no string"#),
+        (#"{"key":"c","text":"","index":7}"#, #""index" is unknown"#),
+        (#"{"key":"c","key":"d"}"#, #""key" is given twice"#),
+        (#"{"key":"c","text":"","base64":""}"#, #""text" and "base64" are both given"#),
+      ] {
+        let message = try await server.metadata("import -", input: line, exiting: 64)
+        #expect(message.contains(reason))
+      }
+    }
+  }
+
   @Test("An import with a wrong line, or one that would replace a value, writes nothing")
   func badImport() async throws {
     try await members.withServer { server in

@@ -59,20 +59,32 @@ extension MetadataLine {
     do { parsed = try ParsedJSON(line: line.bytes, deepest: 8) } catch {
       throw Refusals.invalidArgument("\(error.reason); \(form)")
     }
-    guard case .object(let members) = parsed.content, members.count == 2 else {
-      throw Refusals.invalidArgument(form)
+    func refusal(_ reason: String) -> ClusterError {
+      Refusals.invalidArgument("\(reason); \(form)")
     }
-    func text(_ name: String) -> String? {
-      let content = members.first { $0.name == name }?.value.content
-      return if case .text(let text)? = content { text } else { nil }
+    guard case .object(let members) = parsed.content else { throw refusal("it is no object") }
+    var texts: [String: String] = [:]
+    for member in members {
+      let name = JSONValue.text(String(member.name.prefix(64)))
+      guard ["key", "text", "base64"].contains(member.name) else {
+        throw refusal("\(name) is unknown")
+      }
+      guard case .text(let text) = member.value.content else {
+        throw refusal("\(name) is no string")
+      }
+      guard texts.updateValue(text, forKey: member.name) == nil else {
+        throw refusal("\(name) is given twice")
+      }
     }
-    guard let escaped = text("key"), let given = text("text") ?? text("base64") else {
-      throw Refusals.invalidArgument(form)
+    guard let escaped = texts["key"] else { throw refusal(#""key" is missing"#) }
+    guard let given = texts["text"] ?? texts["base64"] else {
+      throw refusal(#""text" or "base64" is missing"#)
     }
+    guard texts.count == 2 else { throw refusal(#""text" and "base64" are both given"#) }
     guard let key = [UInt8](escaped: escaped) else {
       throw Refusals.invalidArgument(#"in a key, write a backslash as \\, and a byte as \xNN"#)
     }
-    guard let value = text("text") == nil ? [UInt8](base64: given) : Array(given.utf8) else {
+    guard let value = texts["text"] == nil ? [UInt8](base64: given) : Array(given.utf8) else {
       throw Refusals.invalidArgument("the value is no base64 with padding")
     }
     try MetadataKey(database: .cluster, bytes: key).check(as: "key")
