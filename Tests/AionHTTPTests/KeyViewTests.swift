@@ -33,6 +33,19 @@ struct KeyViewTests {
     }
   }
 
+  @Test("A prefix without further prefixes shows its keys once, and each links to its parent")
+  func flatPrefix() async throws {
+    try await withWebGroup { servers, _ in
+      _ = try await servers[0].client.propose(CommandBatch([put("a/b/x"), put("a/b/y")]))
+      let web = try WebClient(servers[0])
+      let flat = try await words(of: "/console/keys?prefix=a/b/", by: web)
+      #expect(flat.ranges(of: "a/b/x").count == 1, "\(flat)")
+      #expect(flat.contains("Up to  a/ "), "\(flat)")
+      let parent = try await words(of: "/console/keys?prefix=a/", by: web)
+      #expect(parent.contains("Up to  all keys "), "\(parent)")
+    }
+  }
+
   @Test("The pages have each key once, also if keys are long", arguments: [0, 1_000])
   func pages(padding: Int) async throws {
     try await withWebGroup { servers, _ in

@@ -15,7 +15,8 @@ extension Console {
     try state.requireMetadata(in: prefix.database)
     let hidden: HTML =
       named.map { "<input type=\"hidden\" name=\"database\" value=\"\($0)\">" } ?? ""
-    let form: HTML = "<form>\(input("prefix", "Prefix"))\(hidden)<button>Show</button></form>"
+    let fields: HTML = "\(input("prefix", "Prefix"))\(hidden)<button>Show</button>"
+    let form: HTML = "<form>\(fields)</form>\(link(toParentOf: prefix))"
     let title = "Keys of \(owner(of: prefix))"
     let list = PagedList<[UInt8]>(
       noun: "keys", address: "\(address(ofPrefix: prefix))&amp;", key: .bytes,
@@ -31,10 +32,12 @@ extension Console {
       "Keys": "\(shares.total.keys)", "Size": "\(shares.total.size)",
       "All metadata": "\(state.useOfRoom)",
     ])
-    let sections: [HTML] = [
-      "<section>\(form)\(facts)</section>", .section("The largest prefixes", table(of: shares)),
-      .section(title, listed),
-    ]
+    // The list of keys has all that a table of single keys would show.
+    let isFlat =
+      shares.total.keys <= HTML.rowLimit
+      && shares.largest.allSatisfy { $0.prefix.database == prefix.database && isKey($0) }
+    let largest: HTML = isFlat ? "" : .section("The largest prefixes", table(of: shares))
+    let sections: [HTML] = ["<section>\(form)\(facts)</section>", largest, .section(title, listed)]
     return Content(
       title: "Keys", body: "\(sections)", isRefreshed: shares.total.keys <= Self.refreshedKeyLimit)
   }
@@ -59,11 +62,25 @@ extension Console {
     state.database(key.database).map { "database \($0.name)" } ?? "the cluster"
   }
 
+  private func isKey(_ part: (prefix: MetadataKey, share: PrefixShares.Share)) -> Bool {
+    part.share.keys == 1 && state.metadata(part.prefix.bytes, in: part.prefix.database) != nil
+  }
+
+  /// The parent ends at the separator before: `tenant/a/` is under `tenant/`.
+  private func link(toParentOf prefix: MetadataKey) -> HTML {
+    guard !prefix.bytes.isEmpty else { return "" }
+    guard let end = prefix.bytes.dropLast().lastIndex(where: "/:".utf8.contains) else {
+      let query: HTML = prefix.database == .cluster ? "" : "?database=\(prefix.database)"
+      return "<p>Up to <a href=\"/console/keys\(query)\">all keys</a></p>"
+    }
+    let parent = MetadataKey(database: prefix.database, bytes: Array(prefix.bytes[...end]))
+    return "<p>Up to \(link(parent, to: address(ofPrefix: parent)))</p>"
+  }
+
   private func table(of shares: PrefixShares) -> HTML {
     let rows = shares.largest.map { prefix, share -> [HTML] in
-      let isKey = share.keys == 1 && state.metadata(prefix.bytes, in: prefix.database) != nil
       let link: HTML =
-        isKey ? link(prefix) : link(prefix, to: address(ofPrefix: prefix))
+        isKey((prefix, share)) ? link(prefix) : link(prefix, to: address(ofPrefix: prefix))
       return [
         link, "\(state.database(prefix.database)?.name ?? "–")", "\(share.keys)", cell(share.size),
       ]
