@@ -8,7 +8,8 @@
 #   podman compose exec a aionctl status
 #
 # This machine reaches the members at localhost:7401 to 7403, with --relay, and their HTTP interface
-# at 7481 to 7483. `podman compose cp a:/certificates .` fetches ca.pem and the admin's certificate.
+# at 7481 to 7483. `podman compose exec -T a cat /certificates/ca.pem >ca.pem` fetches the CA. Fetch
+# client-admin.pem and, after `umask 077`, client-admin.key in the same way.
 # Running "certs" again renews the certificates that end within 30 days; the members follow.
 #
 # To replace the member c, after its volume was lost:
