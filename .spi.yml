@@ -1,0 +1,10 @@
+version: 1
+builder:
+  configs:
+    - documentation_targets:
+        - AionCluster
+        - AionRPC
+        - AionServer
+        - AionInspection
+        - AionEngineChecks
+        - AionSimulation
