@@ -91,6 +91,40 @@ struct UnsettledWriteTests {
     }
   }
 
+  @Test("After two cancelled writes of keys, a cache routes and lists other keys from its copy")
+  func routesAndListings() async throws {
+    let key = ShardKey(database: .default, relation: 100, shard: ShardID(0))
+    let leader = ShardPlacement(shard: key.shard, node: "a", role: .leader)
+    let commands: [Command] = [
+      .bootstrapDefault(owner: "anna"), .upsertNode(NodeDescriptor(id: "a", rpcEndpoint: "h:1")),
+      .upsertShard(ShardDescriptor(key: key, placements: [leader])),
+    ]
+    _ = try shared.apply(CommandBatch(commands)).get()
+    try await run(isCached: true) { plane, _ in
+      let (arrivals, sink) = AsyncStream<Void>.makeStream()
+      // The third and fourth hold up the attempts to settle the writes.
+      shared.next(
+        .delay { _ in sink.yield() }, .delay { _ in sink.yield() }, .delay { _ in }, .delay { _ in }
+      )
+      let writes = ["a", "b"].map { name in Task { try await plane.put(1, at: name, in: numbers) } }
+      for await _ in arrivals.prefix(2) {}
+      for write in writes { write.cancel() }
+      for write in writes {
+        await #expect(throws: ClusterError.cancelled) { try await write.value }
+      }
+      // A cancelled task fails at once if it has to wait.
+      let reads = Task {
+        withUnsafeCurrentTask { $0?.cancel() }
+        let route = try await plane.resolveWriteShard(of: key.table, key: [1])
+        return (route.node, try await plane.keys(Keyspace<Int>("n/o")))
+      }
+      let (node, keys) = try await reads.value
+      #expect(node == "a")
+      #expect(keys == ["ther"])
+      shared.next()
+    }
+  }
+
   @Test("A write that is cancelled before it was sent holds up no read", arguments: [false, true])
   func unsent(hasSession: Bool) async throws {
     let endpoint = try await shared.serve(1)
