@@ -10,8 +10,7 @@ package func keepLooking<Found>(
   do {
     while true {
       if let found = try await look() { return found }
-      try Task.checkCancellation()
-      await Task.yield()
+      try await pauseBetweenLooks()
     }
   } catch {
     if Task.isCancelled {
