@@ -3,19 +3,29 @@ import AionModel
 import AionRPC
 import NIOCore
 import NIOPosix
+import Synchronization
 import Testing
 
 @Suite("A slow link", .timeLimit(.minutes(5)))
 struct SlowLinkTests {
+  /// The bytes that have entered a link.
+  private final class Traffic: Sendable {
+    let bytes = Mutex(0)
+  }
+
   /// Passes bytes on to another channel, 700 at a time.
   private final class Trickle: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
 
     private let sink: any Channel
+    private let traffic: Traffic
     private var waiting = ByteBuffer()
     private var pace: RepeatedTask?
 
-    init(to sink: any Channel) { self.sink = sink }
+    init(to sink: any Channel, counting traffic: Traffic) {
+      self.sink = sink
+      self.traffic = traffic
+    }
 
     func handlerAdded(context: ChannelHandlerContext) {
       let bound = NIOLoopBound(self, eventLoop: context.eventLoop)
@@ -25,7 +35,8 @@ struct SlowLinkTests {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-      waiting.writeImmutableBuffer(unwrapInboundIn(data))
+      let length = waiting.writeImmutableBuffer(unwrapInboundIn(data))
+      traffic.bytes.withLock { $0 += length }
     }
 
     func channelInactive(context: ChannelHandlerContext) {
@@ -39,13 +50,14 @@ struct SlowLinkTests {
     }
   }
 
-  private func slowLink(to address: Address) async throws -> any Channel {
+  private func slowLink(to address: Address, counting traffic: Traffic) async throws -> any Channel
+  {
     try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
       .childChannelInitializer { client in
         ClientBootstrap(group: client.eventLoop).connect(host: address.host, port: address.port)
           .flatMapThrowing { server in
-            try client.pipeline.syncOperations.addHandler(Trickle(to: server))
-            try server.pipeline.syncOperations.addHandler(Trickle(to: client))
+            try client.pipeline.syncOperations.addHandler(Trickle(to: server, counting: traffic))
+            try server.pipeline.syncOperations.addHandler(Trickle(to: client, counting: traffic))
           }
       }.bind(host: "127.0.0.1", port: 0).get()
   }
@@ -61,17 +73,23 @@ struct SlowLinkTests {
           .upsertNode(NodeDescriptor(id: try NodeID("n\(number)"), rpcEndpoint: endpoint))))
     }
     let endpoint = try await shared.serve(1) { $0.limits.keepAlive = .seconds(2) }
-    // A busy machine can leave the member without a thread for the whole time of a call. A client
-    // that gives up in the middle of a frame fails at every attempt.
     var digest: StateDigest?
-    for _ in 1..<12 where digest == nil { digest = try? await fetchDigest(from: endpoint) }
-    if digest == nil { digest = try await fetchDigest(from: endpoint) }
+    while digest == nil {
+      let traffic = Traffic()
+      do { digest = try await fetchDigest(from: endpoint, counting: traffic) } catch {
+        // A busy machine can leave the member without a thread for the whole time of a call. Once
+        // the state is on its way, a failure is the client's.
+        guard traffic.bytes.withLock({ $0 }) < 10_000, !Task.isCancelled else { throw error }
+      }
+    }
     #expect(digest == shared.snapshot.digest)
     await endpoint.close()
   }
 
-  private func fetchDigest(from endpoint: Endpoint) async throws -> StateDigest {
-    let link = try await slowLink(to: endpoint.address)
+  private func fetchDigest(
+    from endpoint: Endpoint, counting traffic: Traffic
+  ) async throws -> StateDigest {
+    let link = try await slowLink(to: endpoint.address, counting: traffic)
     defer { link.close(promise: nil) }
     let address = Address(host: "127.0.0.1", port: try #require(link.localAddress?.port))
     let plane = RemoteControlPlane(to: endpoint) {
