@@ -31,8 +31,9 @@ struct SettlingTests {
       let plane: any CommandProposer = isWrapped ? RecordingPlane(tested.plane) : tested.plane
       try await plane.put(0, at: "first", in: numbers)
       var said: [String: Bool] = [:]
-      var cancelled = 0
-      for round in 0..<120 {
+      // The reads that have not yet followed a cancelled write. In memory no write ever waits.
+      var untried = Set(kind == .memory ? 0..<0 : Self.reads.indices)
+      for round in 0..<10_000 where round < 120 || !untried.isEmpty {
         let name = "r\(round)"
         let batch = CommandBatch([
           .putMetadata(Array("n/\(name)".utf8), value: Array("1".utf8)),
@@ -42,12 +43,16 @@ struct SettlingTests {
         // The cancellation comes at another point of the write's way each time.
         for _ in 0..<1 << (round / 6 % 8) { await Task.yield() }
         write.cancel()
-        if case .failure = await write.result { cancelled += 1 }
-        said[name] = try await Self.reads[round % Self.reads.count](plane, name)
+        let read = round % Self.reads.count
+        if case .failure(let error) = await write.result, error as? ClusterError == .cancelled {
+          untried.remove(read)
+        }
+        said[name] = try await Self.reads[read](plane, name)
       }
+      #expect(untried == [])
       try await tested.fill(["last": 0])
       let state = try await tested.state
-      #expect(said.filter { $1 != (state.role(named: $0) != nil) } == [:], "\(cancelled) cancelled")
+      #expect(said.filter { $1 != (state.role(named: $0) != nil) } == [:])
     }
   }
 }
