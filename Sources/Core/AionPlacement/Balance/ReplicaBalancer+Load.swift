@@ -1,3 +1,5 @@
+import AionModel
+
 extension ReplicaBalancer {
   /// Moves replicas from the nodes with the most to the nodes with the fewest, as long as the
   /// voters of a shard do not come closer together. Considers each replica once.

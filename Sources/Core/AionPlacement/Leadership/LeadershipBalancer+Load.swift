@@ -1,3 +1,5 @@
+import AionModel
+
 extension LeadershipBalancer {
   /// Transfers leadership from the nodes with the most leaders to those with the fewest that have a
   /// voter of the shard. A shard moves at most once in a pass.

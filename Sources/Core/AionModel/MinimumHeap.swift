@@ -1,21 +1,26 @@
 /// A binary heap that gives its least element first.
-struct MinimumHeap<Element: Comparable> {
-  private var elements: [Element] = []
+@usableFromInline
+package struct MinimumHeap<Element: Comparable> {
+  @usableFromInline var elements: [Element] = []
 
-  init() {}
+  @inlinable
+  package init() {}
 
-  init(_ elements: [Element]) {
+  @inlinable
+  package init(_ elements: [Element]) {
     self.elements = elements
     for index in stride(from: elements.count / 2 - 1, through: 0, by: -1) { sink(index) }
   }
 
-  mutating func insert(_ element: Element) {
+  @inlinable
+  package mutating func insert(_ element: Element) {
     elements.append(element)
     rise(elements.count - 1)
   }
 
   /// nil when it is empty.
-  mutating func removeFirst() -> Element? {
+  @inlinable
+  package mutating func removeFirst() -> Element? {
     guard let last = elements.popLast() else { return nil }
     guard let first = elements.first else { return last }
     elements[0] = last
@@ -23,7 +28,8 @@ struct MinimumHeap<Element: Comparable> {
     return first
   }
 
-  private mutating func rise(_ start: Int) {
+  @inlinable
+  mutating func rise(_ start: Int) {
     var index = start
     while index > 0 {
       let parent = (index - 1) / 2
@@ -33,7 +39,8 @@ struct MinimumHeap<Element: Comparable> {
     }
   }
 
-  private mutating func sink(_ start: Int) {
+  @inlinable
+  mutating func sink(_ start: Int) {
     var index = start
     while true {
       let left = 2 * index + 1
