@@ -6,14 +6,6 @@ import AionNode
 package import AionPlacement
 import Synchronization
 
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#elseif canImport(Darwin)
-  import Darwin
-#endif
-
 /// A control plane in one process, durable in one directory: databases, roles, nodes, shards and
 /// transactions.
 ///
@@ -304,14 +296,5 @@ extension DurableControlPlane {
     backups?.cancel()
     queue.close()
     await ending.wait()
-  }
-}
-
-extension WallTime {
-  /// The wall clock of this machine.
-  static var now: WallTime {
-    var time = timespec()
-    clock_gettime(CLOCK_REALTIME, &time)
-    return WallTime(nanosecondsSince1970: Int64(time.tv_sec) * 1_000_000_000 + Int64(time.tv_nsec))
   }
 }

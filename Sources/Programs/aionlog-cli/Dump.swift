@@ -6,12 +6,6 @@ import AionOutput
 import AionText
 import ArgumentParser
 
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
-
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -207,12 +201,6 @@ struct Dump: ParsableCommand {
       else { return nil }
       self.name = name
     }
-  }
-}
-
-extension WallTime {
-  static var now: WallTime {
-    WallTime(nanosecondsSince1970: Int64(Date().timeIntervalSince1970 * 1_000_000_000))
   }
 }
 

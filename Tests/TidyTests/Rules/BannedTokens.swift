@@ -45,7 +45,8 @@ struct BannedToken {
         instead: "take a WallTime or a tick as an argument"),
       BannedToken(
         clues: [".now"],
-        pattern: #/\b(?:Date|DispatchTime|\w*[Cc]lock(?:\(\))?|Instant)\.now\b|[=(,:]\s*\.now\b/#,
+        pattern:
+          #/\b(?:Date|WallTime|DispatchTime|\w*[Cc]lock(?:\(\))?|Instant)\.now\b|[=(,:]\s*\.now\b/#,
         place: .deterministicModules,
         instead: "take a WallTime or a tick as an argument"),
       BannedToken(

@@ -1,5 +1,4 @@
 public import AionModel
-import CWallClock
 
 /// A control plane in memory. Several of them may share one `InMemoryLog`.
 @_documentation(visibility: internal)
@@ -34,7 +33,7 @@ extension InMemoryPlane {
 extension InMemoryLog {
   /// An empty log that takes times from the machine's clock.
   public static func byWallClock() -> InMemoryLog {
-    InMemoryLog(clock: { WallTime(nanosecondsSince1970: aion_nanoseconds_since_1970()) })
+    InMemoryLog(clock: { .now })
   }
 }
 
