@@ -118,7 +118,5 @@ extension ChaosSummary {
 }
 
 extension Duration {
-  fileprivate var milliseconds: Double {
-    Double(components.seconds) * 1_000 + Double(components.attoseconds) / 1e15
-  }
+  fileprivate var milliseconds: Double { self / .milliseconds(1) }
 }

@@ -60,9 +60,7 @@ extension Report.Outcome {
 }
 
 extension Duration {
-  var seconds: Double {
-    Double(components.seconds) + Double(components.attoseconds) / 1e18
-  }
+  var seconds: Double { self / .seconds(1) }
 }
 
 /// A line on standard error every few seconds.

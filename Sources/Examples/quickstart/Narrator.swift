@@ -60,7 +60,7 @@ func grouped(_ count: Int) -> String {
 extension Duration {
   /// `1.2 s` or `340 ms`
   var rounded: String {
-    let milliseconds = components.seconds * 1_000 + components.attoseconds / 1_000_000_000_000_000
+    let milliseconds = Int(self / .milliseconds(1))
     return milliseconds < 1_000
       ? "\(milliseconds) ms" : String(format: "%.1f s", Double(milliseconds) / 1_000)
   }

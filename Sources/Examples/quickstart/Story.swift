@@ -50,8 +50,7 @@ struct Story {
     return ImportReport(
       summary: summary, catalogVersion: snapshot.catalogVersion.rawValue,
       placementEpoch: snapshot.placementEpoch.rawValue, digest: "\(snapshot.digest)",
-      seconds: Double(elapsed.components.seconds)
-        + Double(elapsed.components.attoseconds) / 1e18)
+      seconds: elapsed / .seconds(1))
   }
 
   func killWhileWriting() async throws -> CrashReport {

@@ -324,9 +324,6 @@ extension SubmissionQueue {
 
 extension Duration {
   fileprivate var dispatchInterval: DispatchTimeInterval {
-    let (seconds, attoseconds) = components
-    let nanoseconds = seconds.multipliedReportingOverflow(by: 1_000_000_000)
-    guard !nanoseconds.overflow else { return .never }
-    return .nanoseconds(Int(nanoseconds.partialValue) + Int(attoseconds / 1_000_000_000))
+    wholeNanoseconds == .max ? .never : .nanoseconds(Int(wholeNanoseconds))
   }
 }

@@ -11,10 +11,7 @@ public struct TimeToLive: Hashable, Comparable, Sendable, CustomStringConvertibl
 
   /// Rounds down to milliseconds; nil for less than one, and above the maximum.
   public init?(_ duration: Duration) {
-    let (seconds, attoseconds) = duration.components
-    guard seconds >= 0, seconds < 1 << 32 else { return nil }
-    let milliseconds = UInt64(seconds) * 1_000 + UInt64(attoseconds / 1_000_000_000_000_000)
-    guard let exact = UInt32(exactly: milliseconds) else { return nil }
+    guard let exact = UInt32(exactly: duration.wholeMilliseconds) else { return nil }
     self.init(milliseconds: exact)
   }
 

@@ -1,3 +1,5 @@
+import AionModel
+
 extension ValueForm<Bool> {
   /// True or false; also on, off, yes, no, 1 and 0.
   package static var flag: ValueForm {
@@ -118,8 +120,7 @@ extension ValueForm<Duration> {
 
   /// The duration in the largest unit in which it is a whole number.
   private static func written(_ duration: Duration) -> String {
-    let (seconds, attoseconds) = duration.components
-    let milliseconds = Int(seconds) * 1_000 + Int(attoseconds / 1_000_000_000_000_000)
+    let milliseconds = Int(duration.wholeMilliseconds)
     guard milliseconds != 0 else { return "0ms" }
     let unit = units.first { milliseconds.isMultiple(of: $0.milliseconds) }
     guard let unit else { return "\(milliseconds)ms" }

@@ -180,7 +180,7 @@ extension ClusterRig {
     _ number: Int, running program: String, as role: [String], subcommand: [String] = []
   ) throws(RigFailure) {
     let node = try node(number)
-    let arguments = ["--heartbeat", "\(heartbeat.milliseconds)ms"] + options + role
+    let arguments = ["--heartbeat", "\(heartbeat.wholeMilliseconds)ms"] + options + role
     do { try node.start(program, arguments, subcommand: subcommand) } catch {
       throw .system("cannot start \(program): \(error)")
     }
@@ -271,11 +271,5 @@ extension ClusterRig {
     for node in nodes { node.wait() }
     network?.shut()
     if !keepingFiles { try? FileManager.default.removeItem(atPath: folder) }
-  }
-}
-
-extension Duration {
-  fileprivate var milliseconds: Int64 {
-    components.seconds * 1_000 + components.attoseconds / 1_000_000_000_000_000
   }
 }

@@ -1,3 +1,5 @@
+import AionModel
+
 extension ClusterRig {
   /// Sets the condition of a member's disk, also for its next starts.
   public func setDisk(of number: Int, to condition: DiskCondition) throws(RigFailure) {
@@ -6,8 +8,7 @@ extension ClusterRig {
 
   /// Sets a member's wall clock ahead of the true time; negative: behind.
   public func setClock(of number: Int, ahead: Duration) throws(RigFailure) {
-    let (seconds, attoseconds) = ahead.components
-    try system(of: number).setClock(ahead: seconds * 1_000_000_000 + attoseconds / 1_000_000_000)
+    try system(of: number).setClock(ahead: ahead.wholeNanoseconds)
   }
 
   /// How often a member has met injected faults.

@@ -35,7 +35,8 @@ package final class Recorder: Sendable {
       state.events.append(
         HistoryEvent(
           client: HistoryClient(UInt64(client)), step: step, operation: operation,
-          key: HistoryKey(kind: "register", name: key), time: HistoryTime(elapsed.nanoseconds),
+          key: HistoryKey(kind: "register", name: key),
+          time: HistoryTime(UInt64(elapsed.wholeNanoseconds)),
           index: index))
       if operation == "write", case .ok = step { state.acknowledged.append(elapsed) }
     }
@@ -100,11 +101,5 @@ extension [Duration] {
       range = holds(self[middle]) ? range.lowerBound..<middle : middle + 1..<range.upperBound
     }
     return range.lowerBound
-  }
-}
-
-extension Duration {
-  fileprivate var nanoseconds: UInt64 {
-    UInt64(components.seconds) * 1_000_000_000 + UInt64(components.attoseconds / 1_000_000_000)
   }
 }

@@ -51,7 +51,8 @@ struct Shards: AsyncParsableCommand {
           let left = placement.node == lease?.leader ? lease?.expiresAfter : nil
           sheet.add(
             .text("\(placement.node)"), .text("\(placement.role)"),
-            .number(placement.leaseEpoch.rawValue), left.map { .number($0.milliseconds) } ?? .none)
+            .number(placement.leaseEpoch.rawValue),
+            left.map { .number(UInt64(clamping: $0.wholeMilliseconds)) } ?? .none)
         }
         return sheet
       }
@@ -189,11 +190,5 @@ extension RemoteControlPlane {
       else { throw error }
       throw ExitCode.doneInPart("\(error)")
     }
-  }
-}
-
-extension Duration {
-  fileprivate var milliseconds: UInt64 {
-    UInt64(clamping: components.seconds * 1_000 + components.attoseconds / 1_000_000_000_000_000)
   }
 }

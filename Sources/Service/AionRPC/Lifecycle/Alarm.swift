@@ -76,8 +76,7 @@ package struct Alarm: Comparable, Sendable {
   }
 
   private static func nanoseconds(_ time: Duration) -> UInt64 {
-    let (seconds, attoseconds) = time.bounded.components
-    return UInt64(seconds * 1_000_000_000 + attoseconds / 1_000_000_000)
+    UInt64(time.bounded.wholeNanoseconds)
   }
 
   package static func < (left: Alarm, right: Alarm) -> Bool {

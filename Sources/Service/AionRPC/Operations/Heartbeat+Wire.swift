@@ -83,7 +83,7 @@ extension NodeProgress {
 extension HeartbeatAnswer: WireMessage {
   package func encode(into writer: inout WireWriter) {
     switch standing {
-    case .live(let time): writer.alwaysVarint(1, UInt64(clamping: time.nanoseconds))
+    case .live(let time): writer.alwaysVarint(1, UInt64(clamping: time.wholeNanoseconds))
     case .departed: writer.bool(2, true)
     case .heldDown: writer.bool(3, true)
     case .superseded(let endpoint): writer.alwaysString(4, endpoint)

@@ -155,7 +155,7 @@ extension EpochLease {
     writer.message(1) { shard.encode(into: &$0) }
     writer.string(2, leader.name)
     writer.varint(3, epoch.rawValue)
-    if let expiresAfter { writer.alwaysVarint(4, UInt64(clamping: expiresAfter.nanoseconds)) }
+    if let expiresAfter { writer.alwaysVarint(4, UInt64(clamping: expiresAfter.wholeNanoseconds)) }
   }
 
   fileprivate init(_ fields: MessageFields) throws(WireError) {
@@ -164,14 +164,5 @@ extension EpochLease {
       epoch: PlacementEpoch(try fields.number(3)),
       expiresAfter: try fields.has(4)
         ? .nanoseconds(Int64(clamping: try fields.number(4))) : nil)
-  }
-}
-
-extension Duration {
-  /// At most about 292 years.
-  var nanoseconds: Int64 {
-    let (seconds, attoseconds) = components
-    let (nanoseconds, isTooLong) = seconds.multipliedReportingOverflow(by: 1_000_000_000)
-    return isTooLong ? .max : nanoseconds + attoseconds / 1_000_000_000
   }
 }

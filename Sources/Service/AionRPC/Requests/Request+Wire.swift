@@ -148,7 +148,7 @@ package struct Credit: WireMessage {
 extension Duration {
   /// Rounded up: a short time is not none.
   fileprivate var inMilliseconds: Int64 {
-    let (seconds, attoseconds) = components
-    return seconds * 1_000 + (attoseconds + 999_999_999_999_999) / 1_000_000_000_000_000
+    let whole = wholeMilliseconds
+    return whole < .max && self > .milliseconds(whole) ? whole + 1 : whole
   }
 }

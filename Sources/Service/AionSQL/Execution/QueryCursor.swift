@@ -139,13 +139,11 @@ final class Cancellation: Sendable {
   func displace() { isDisplaced.store(true, ordering: .relaxed) }
 
   func begin(deadline: ContinuousClock.Instant) {
-    let (seconds, attoseconds) = (deadline - origin).components
-    self.deadline.store(seconds * 1_000_000_000 + attoseconds / 1_000_000_000, ordering: .relaxed)
+    self.deadline.store((deadline - origin).wholeNanoseconds, ordering: .relaxed)
   }
 
   private var isLate: Bool {
-    let (seconds, attoseconds) = (ContinuousClock.now - origin).components
-    return seconds * 1_000_000_000 + attoseconds / 1_000_000_000 > deadline.load(ordering: .relaxed)
+    (ContinuousClock.now - origin).wholeNanoseconds > deadline.load(ordering: .relaxed)
   }
 
   /// nil while the query may continue.

@@ -251,7 +251,5 @@ extension MetricsPage {
 }
 
 extension Duration {
-  var seconds: Double {
-    Double(components.seconds) + Double(components.attoseconds) / 1e18
-  }
+  var seconds: Double { self / .seconds(1) }
 }

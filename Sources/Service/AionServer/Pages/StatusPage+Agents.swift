@@ -21,17 +21,11 @@ extension StatusPage {
             node: node.id.name, isLive: node.isLive,
             timeToLiveMilliseconds: registration.timeToLive.milliseconds,
             registered: registration.epoch.rawValue,
-            leftMilliseconds: table?.timeLeft(of: node.id, at: now)?.inMilliseconds,
+            leftMilliseconds: table?.timeLeft(of: node.id, at: now)?.wholeMilliseconds,
             applied: table?.applied(of: node.id)?.rawValue)
         }
       }
       return Array(agents.prefix(MetricsPage.sampleLimit))
     }
-  }
-}
-
-extension Duration {
-  fileprivate var inMilliseconds: Int64 {
-    components.seconds * 1_000 + components.attoseconds / 1_000_000_000_000_000
   }
 }
