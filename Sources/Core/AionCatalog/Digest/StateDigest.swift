@@ -1,3 +1,5 @@
+import AionModel
+
 /// The digest of a `ClusterState`. Equal states have equal digests. Two different states have the
 /// same digest with a probability of about 2^-128.
 ///
@@ -18,8 +20,7 @@ public struct StateDigest: RawRepresentable, Hashable, Sendable, CustomStringCon
 
   /// 32 lower-case hexadecimal digits.
   public var description: String {
-    let digits = String(rawValue, radix: 16)
-    return String(repeating: "0", count: 32 - digits.count) + digits
+    rawValue.hexadecimal(width: 32)
   }
 
   /// The digest of one record.

@@ -25,8 +25,7 @@ package struct BackupFile: Hashable, Sendable {
     }
 
     package var description: String {
-      let digits = String(number, radix: 16)
-      return String(repeating: "0", count: 16 - digits.count) + digits
+      number.hexadecimal(width: 16)
     }
   }
 

@@ -76,6 +76,5 @@ extension LogDamage.Finding: CustomStringConvertible {
 }
 
 func hex(_ value: UInt32) -> String {
-  let digits = String(value, radix: 16)
-  return "0x" + String(repeating: "0", count: 8 - digits.count) + digits
+  "0x" + value.hexadecimal(width: 8)
 }

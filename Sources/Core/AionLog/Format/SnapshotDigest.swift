@@ -1,3 +1,5 @@
+import AionModel
+
 /// A 128-bit digest of a whole state. The state machine chooses how to compute it.
 @frozen
 public struct SnapshotDigest: Hashable, Sendable, CustomStringConvertible {
@@ -8,7 +10,6 @@ public struct SnapshotDigest: Hashable, Sendable, CustomStringConvertible {
 
   /// 32 lower-case hexadecimal digits.
   public var description: String {
-    let digits = String(rawValue, radix: 16)
-    return String(repeating: "0", count: 32 - digits.count) + digits
+    rawValue.hexadecimal(width: 32)
   }
 }

@@ -10,6 +10,40 @@ extension [UInt8] {
       decoding: flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
   }
 
+  /// Nil unless the text is two digits for each byte, in either case.
+  package init?(hexadecimal text: some Collection<UInt8>) {
+    let digits = text.compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
+    guard digits.count == text.count, digits.count.isMultiple(of: 2) else { return nil }
+    self = stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
+  }
+
+  /// As in a URI (RFC 3986, section 2.1). Unreserved characters and the slash stay as they are.
+  package var percentEncoded: String {
+    map { byte in
+      let character = Character(Unicode.Scalar(byte))
+      let isPlain =
+        character.isASCII
+        && (character.isLetter || character.isNumber || "-._~/".contains(character))
+      return isPlain ? String(character) : "%" + [byte].hexadecimal.uppercased()
+    }.joined()
+  }
+
+  /// Nil if a percent sign is not followed by two hexadecimal digits.
+  package init?(percentEncoded text: ArraySlice<UInt8>) {
+    self.init()
+    reserveCapacity(text.count)
+    var rest = text
+    while let byte = rest.popFirst() {
+      guard byte == UInt8(ascii: "%") else {
+        append(byte)
+        continue
+      }
+      guard let coded = [UInt8](hexadecimal: rest.prefix(2))?.first else { return nil }
+      append(coded)
+      rest = rest.dropFirst(2)
+    }
+  }
+
   /// The bytes as text on one line, from which `init(escaped:)` gets them back. A backslash is
   /// doubled. Unless all is visible UTF-8, each byte outside visible ASCII becomes `\xNN`.
   package var escaped: String {
@@ -50,12 +84,18 @@ extension [UInt8] {
         append(byte)
         continue
       }
-      let digits = String(decoding: rest.prefix(2), as: UTF8.self)
-      guard kind == UInt8(ascii: "x"), digits.count(where: \.isHexDigit) == 2,
-        let number = UInt8(digits, radix: 16)
+      guard kind == UInt8(ascii: "x"), let number = [UInt8](hexadecimal: rest.prefix(2))?.first
       else { return nil }
       append(number)
       rest = rest.dropFirst(2)
     }
+  }
+}
+
+extension UnsignedInteger {
+  /// In lower case, with zeros in front up to that many digits.
+  package func hexadecimal(width: Int) -> String {
+    let digits = String(self, radix: 16)
+    return String(repeating: "0", count: Swift.max(0, width - digits.count)) + digits
   }
 }

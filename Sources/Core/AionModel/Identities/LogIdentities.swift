@@ -87,8 +87,7 @@ public struct ClusterID: Identity {
 
   /// 32 lower-case hexadecimal digits.
   public var description: String {
-    let digits = String(rawValue, radix: 16)
-    return String(repeating: "0", count: 32 - digits.count) + digits
+    rawValue.hexadecimal(width: 32)
   }
 }
 

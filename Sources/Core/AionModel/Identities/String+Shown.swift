@@ -17,8 +17,7 @@ extension Unicode.Scalar {
 
   /// `\u202e`; for those that are hidden, which all have four digits.
   package var jsonEscape: String {
-    let digits = String(value, radix: 16)
-    return "\\u" + String(repeating: "0", count: 4 - digits.count) + digits
+    "\\u" + value.hexadecimal(width: 4)
   }
 
   /// East Asian scripts, and emoji.

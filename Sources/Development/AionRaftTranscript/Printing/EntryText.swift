@@ -102,6 +102,5 @@ func quoted(_ bytes: [UInt8]) -> String {
 }
 
 func hexadecimal(_ number: UInt64, width: Int = 1) -> String {
-  let digits = String(number, radix: 16)
-  return String(repeating: "0", count: max(0, width - digits.count)) + digits
+  number.hexadecimal(width: width)
 }

@@ -36,7 +36,7 @@ struct HTML: ExpressibleByStringInterpolation, Sendable {
 
     /// A value in the query of a link.
     mutating func appendInterpolation(query value: some CustomStringConvertible) {
-      text += Target.encode(value.description)
+      text += Array(value.description.utf8).percentEncoded
     }
 
     private mutating func escape(_ plain: String) {

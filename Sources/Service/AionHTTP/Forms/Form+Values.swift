@@ -142,7 +142,7 @@ extension Form<[UInt8]> {
   static let hexadecimal = string(
     "pairs of hexadecimal digits", pattern: "^([0-9a-fA-F]{2})*$", sample: []
   ) {
-    [UInt8](hexadecimal: $0)
+    [UInt8](hexadecimal: $0.utf8)
   } write: {
     $0.hexadecimal
   }
@@ -172,16 +172,6 @@ extension FixedWidthInteger {
   fileprivate init?(digits: Substring) {
     guard digits.utf8.allSatisfy({ (0x30...0x39).contains($0) }) else { return nil }
     self.init(digits)
-  }
-}
-
-extension [UInt8] {
-  init?(hexadecimal text: String) {
-    let digits = text.utf8.compactMap {
-      $0 < 0x80 ? Character(Unicode.Scalar($0)).hexDigitValue : nil
-    }
-    guard digits.count == text.utf8.count, digits.count.isMultiple(of: 2) else { return nil }
-    self = stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
   }
 }
 

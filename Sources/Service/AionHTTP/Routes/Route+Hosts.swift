@@ -191,7 +191,7 @@ extension Form where Value: WireMessage {
   /// Bytes that a node stores and sends back, and need not understand.
   fileprivate static func opaque(sample: Value) -> Self {
     string("as an answer has given it", pattern: "^([0-9a-fA-F]{2})*$", sample: sample) { text in
-      [UInt8](hexadecimal: text).flatMap { try? Value(decoding: $0) }
+      [UInt8](hexadecimal: text.utf8).flatMap { try? Value(decoding: $0) }
     } write: {
       $0.encoded().hexadecimal
     }

@@ -35,35 +35,16 @@ struct Target {
   }
 
   private static func decode(_ encoded: ArraySlice<UInt8>, isQuery: Bool) throws -> String {
-    var (rest, bytes) = (encoded, [UInt8]())
-    bytes.reserveCapacity(encoded.count)
-    while let byte = rest.popFirst() {
-      guard byte == UInt8(ascii: "%") else {
-        bytes.append(isQuery && byte == UInt8(ascii: "+") ? UInt8(ascii: " ") : byte)
-        continue
-      }
-      guard let coded = [UInt8](hexadecimal: String(decoding: rest.prefix(2), as: UTF8.self))?.first
-      else {
-        throw Problem.invalid(
-          "a % in the address is not followed by two hexadecimal digits; write it as %25")
-      }
-      bytes.append(coded)
-      rest = rest.dropFirst(2)
+    let spaced =
+      isQuery ? encoded.map { $0 == UInt8(ascii: "+") ? UInt8(ascii: " ") : $0 }[...] : encoded
+    guard let bytes = [UInt8](percentEncoded: spaced) else {
+      throw Problem.invalid(
+        "a % in the address is not followed by two hexadecimal digits; write it as %25")
     }
     // Repairing the text would silently name another key.
     guard let decoded = String(validating: bytes, as: UTF8.self) else {
       throw Problem.invalid(#"the address is not UTF-8; write a byte of a key as \xNN"#)
     }
     return decoded
-  }
-
-  /// For a value in a query.
-  static func encode(_ text: String) -> String {
-    text.utf8.map { byte in
-      let character = Character(Unicode.Scalar(byte))
-      return character.isASCII
-        && (character.isLetter || character.isNumber || "-._/".contains(character))
-        ? String(character) : "%" + [byte].hexadecimal
-    }.joined()
   }
 }

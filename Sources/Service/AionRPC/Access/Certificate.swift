@@ -99,10 +99,7 @@ public struct CertificateSerial: Hashable, Sendable, CustomStringConvertible {
 
   /// From the most significant byte on.
   init(_ bytes: [UInt8]) {
-    let digits = bytes.map { byte in
-      let text = String(byte, radix: 16, uppercase: true)
-      return byte < 16 ? "0\(text)" : text
-    }.joined().drop { $0 == "0" }
+    let digits = bytes.hexadecimal.uppercased().drop { $0 == "0" }
     self.digits = digits.isEmpty ? "0" : String(digits)
   }
 

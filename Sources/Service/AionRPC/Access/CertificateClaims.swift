@@ -45,7 +45,8 @@ package struct CertificateClaims: Hashable, Sendable {
     isMonitor = role == nil && uris.contains(Self.monitor)
     guard clientRole == nil, uris.contains(where: { $0.hasPrefix("\(Self.keys):") }) else { return }
     func prefixes(_ kind: String) -> [[UInt8]] {
-      uris.compactMap { Self.name(in: $0, after: kind).flatMap([UInt8].init(percentEncoded:)) }
+      uris.compactMap { Self.name(in: $0, after: kind) }
+        .compactMap { [UInt8](percentEncoded: ArraySlice($0.utf8)) }
     }
     keys = KeyRights(readable: prefixes(Self.readKeys), writable: prefixes(Self.writeKeys))
   }
@@ -124,35 +125,5 @@ extension CertificateClaims: CustomStringConvertible {
     if isMonitor { parts.append("client monitor") }
     if let keys { parts.append("client keys: \(keys)") }
     return parts.isEmpty ? "nobody" : parts.joined(separator: ", ")
-  }
-}
-
-// RFC 3986, section 2.1
-extension [UInt8] {
-  fileprivate var percentEncoded: String {
-    map { byte in
-      let character = Character(Unicode.Scalar(byte))
-      if character.isASCII, character.isLetter || character.isNumber || "-._~/".contains(character)
-      {
-        return String(character)
-      }
-      return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-    }.joined()
-  }
-
-  /// Nil if a percent sign is not followed by two hexadecimal digits.
-  fileprivate init?(percentEncoded text: String) {
-    self = []
-    var rest = text.utf8[...]
-    while let next = rest.popFirst() {
-      guard next == UInt8(ascii: "%") else {
-        append(next)
-        continue
-      }
-      let digits = rest.prefix(2).compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-      guard digits.count == 2 else { return nil }
-      append(UInt8(digits[0] << 4 | digits[1]))
-      rest = rest.dropFirst(2)
-    }
   }
 }

@@ -30,7 +30,7 @@ package enum KeyKind: Equatable, Sendable, CustomStringConvertible {
       let significant = modulus.drop { $0 == 0 }
       self = .rsa(bits: significant.count * 8 - (significant.first?.leadingZeroBitCount ?? 0))
     } else {
-      self = Self.identifier(kind).flatMap { Self.curves[$0] } ?? .other(Self.hex(encoded))
+      self = Self.identifier(kind).flatMap { Self.curves[$0] } ?? .other(encoded.hexadecimal)
     }
   }
 
@@ -61,10 +61,6 @@ package enum KeyKind: Equatable, Sendable, CustomStringConvertible {
 
   private static func identifier(_ node: ASN1Node) -> ASN1ObjectIdentifier? {
     try? ASN1ObjectIdentifier(berEncoded: node)
-  }
-
-  private static func hex(_ bytes: [UInt8]) -> String {
-    bytes.map { ($0 < 16 ? "0" : "") + String($0, radix: 16) }.joined()
   }
 }
 

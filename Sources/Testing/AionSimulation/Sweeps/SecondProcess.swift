@@ -75,9 +75,6 @@ enum SecondProcess {
 package func _answerFirstProcess(_ question: UnsafePointer<CChar>) {
   let lines = String(cString: question).split(separator: "\n", omittingEmptySubsequences: false)
   guard let machine = _typeByName(String(lines[0])) as? any StateMachine.Type else { return }
-  let writes = lines.dropFirst().map { line in
-    let digits = line.compactMap(\.hexDigitValue)
-    return stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
-  }
+  let writes = lines.dropFirst().map { [UInt8](hexadecimal: $0.utf8) ?? [] }
   aion_write_answer(SecondProcess.lines(of: machine, after: writes).joined(separator: "\n"))
 }
