@@ -99,14 +99,16 @@ let service: [Target] = [
       "AionPlacement", "AionErrors", "AionFiles", "AionMetadata", nioCore, nioPosix, nioSSL, asn1,
       lifecycle,
     ]),
-  .target(name: "AionPasswords", dependencies: ["AionModel", crypto, cryptoExtras]),
+  .target(
+    name: "AionPasswords", dependencies: ["AionMetadata", "AionModel", crypto, cryptoExtras]),
   .target(
     name: "AionSQL",
     dependencies: ["AionModel", "AionText", "AionCatalog", "AionMetadata", "CSQLite"]),
   .target(
     name: "AionPostgres",
     dependencies: [
-      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", "AionPasswords", nioCore,
+      "AionMetadata", "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", "AionPasswords",
+      nioCore,
       nioPosix, nioSSL, crypto, asn1, "AionFiles",
     ]),
   .target(
@@ -354,7 +356,8 @@ let tests: [Target] = [
   .testTarget(
     name: "AionPostgresTests",
     dependencies: [
-      "AionModel", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "AionSQL",
+      "AionText", "AionMetadata", "AionModel", "AionCatalog", "AionRPC", "AionPostgres",
+      "ClusterRig", "AionSQL",
       "AionPasswords",
       "aiond", "aionctl", nioCore, nioPosix, nioEmbedded, crypto,
     ]),

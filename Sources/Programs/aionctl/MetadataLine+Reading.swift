@@ -72,7 +72,7 @@ extension MetadataLine {
     guard let key = [UInt8](escaped: escaped) else {
       throw Refusals.invalidArgument(#"in a key, write a backslash as \\, and a byte as \xNN"#)
     }
-    guard let value = text("text") == nil ? [UInt8](base64: given) : Array(given.utf8) else {
+    guard let value = text("text") == nil ? Base64.decode(given) : Array(given.utf8) else {
       throw Refusals.invalidArgument("the value is no base64 with padding")
     }
     try MetadataKey(database: .cluster, bytes: key).check(as: "key")

@@ -1,3 +1,4 @@
+import AionMetadata
 import AionModel
 import AionOutput
 import AionText
@@ -60,7 +61,7 @@ extension Sheet {
   /// For JSON: the bytes of each row without escapes, under one of two names.
   mutating func add(plain values: [[UInt8]], text: String, base64: String) {
     add(column: text, values.map { $0.plainText.map { .text($0) } ?? .absent })
-    add(column: base64, values.map { $0.unlessText.map { .text($0.base64) } ?? .absent })
+    add(column: base64, values.map { $0.unlessText.map { .text(Base64.encode($0)) } ?? .absent })
   }
 }
 

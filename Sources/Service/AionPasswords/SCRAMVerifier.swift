@@ -1,3 +1,4 @@
+import AionMetadata
 package import AionModel
 
 /// The stored form of a password, as PostgreSQL has it:

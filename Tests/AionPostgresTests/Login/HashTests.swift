@@ -1,6 +1,9 @@
+import AionCatalog
+import AionMetadata
 import AionModel
 import AionPasswords
 import AionPostgres
+import AionText
 import Testing
 
 @Suite("Hashes of passwords, and their text")
@@ -17,8 +20,14 @@ struct HashTests {
       #expect(Base64.encode(Array(bytes.utf8)) == text)
       #expect(Base64.decode(text) == Array(bytes.utf8))
     }
-    for text in ["Zg", "Zg=", "Zh==", "Z===", "Zm9v\n", "Zg==Zg=="] {
+    for text in ["Zg", "Zg=", "Zh==", "Z===", "Zm9v\n", "Zg==Zg==", "====", "Zm9v="] {
       #expect(Base64.decode(text) == nil, "\(text)")
     }
+  }
+
+  @Test("The catalog's JSON has the same Base64", arguments: [1, 2, 3, 256])
+  func inCatalog(count: Int) {
+    let bytes = Array((UInt8.min...UInt8.max).reversed().prefix(count))
+    #expect(JSONValue.base64(bytes) == .text(Base64.encode(bytes)))
   }
 }

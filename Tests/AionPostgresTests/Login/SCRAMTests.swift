@@ -1,3 +1,4 @@
+import AionMetadata
 import AionModel
 import AionPasswords
 import AionPostgres

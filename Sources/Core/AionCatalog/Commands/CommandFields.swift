@@ -55,8 +55,20 @@ extension JSONValue {
     bytes?.plainText.map { .text($0) }
   }
 
+  /// This layer may not import Foundation. All code above it uses `Base64`, which does.
   package static func base64(_ bytes: [UInt8]?) -> JSONValue? {
-    bytes?.unlessText.map { .text($0.base64) }
+    guard let bytes = bytes?.unlessText else { return nil }
+    let letters = Array("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/".utf8)
+    var text: [UInt8] = []
+    for start in stride(from: 0, to: bytes.count, by: 3) {
+      let group = bytes[start...].prefix(3)
+      let bits = group.reduce(0) { $0 << 8 | Int($1) } << (8 * (3 - group.count))
+      for place in 0..<4 {
+        let letter = letters[bits >> (18 - 6 * place) & 63]
+        text.append(place <= group.count ? letter : UInt8(ascii: "="))
+      }
+    }
+    return .text(String(decoding: text, as: UTF8.self))
   }
 
   static func described(_ value: (some CustomStringConvertible)?) -> JSONValue? {

@@ -6,11 +6,4 @@ extension [UInt8] {
 
   /// Nil if there is a `plainText`.
   package var unlessText: [UInt8]? { plainText == nil ? self : nil }
-
-  package var base64: String { Base64.encode(self) }
-
-  package init?(base64 text: String) {
-    guard let bytes = Base64.decode(text) else { return nil }
-    self = bytes
-  }
 }

@@ -134,9 +134,9 @@ extension Form<[UInt8]> {
   .titled("Bytes", #"Bytes as UTF-8, in which \xNN stands for any byte, and \\ for a backslash."#)
 
   static let base64 = string("base64 with padding", pattern: "^[A-Za-z0-9+/]*={0,2}$", sample: []) {
-    [UInt8](base64: $0)
+    Base64.decode($0)
   } write: {
-    $0.base64
+    Base64.encode($0)
   }
 
   static let hexadecimal = string(

@@ -1,3 +1,4 @@
+import AionMetadata
 import AionModel
 package import AionPasswords
 package import AionSQL
