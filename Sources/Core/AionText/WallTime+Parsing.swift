@@ -49,10 +49,7 @@ extension WallTime {
       (1700...2261).contains(year), (1...12).contains(month),
       (1...length(of: month, in: year)).contains(day)
     else { return nil }
-    // Years are counted from March, so that a leap day is the last day of its year.
-    let shifted = month > 2 ? year : year - 1
-    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-    return shifted * 365 + shifted / 4 - shifted / 100 + shifted / 400 + dayOfYear - 719_468
+    return Gregorian.daysSince1970(year, month, day)
   }
 
   private static func length(of month: Int64, in year: Int64) -> Int64 {

@@ -1,3 +1,5 @@
+import AionModel
+
 extension ScalarFunction {
   /// Formatting functions.
   static let formats: [String: ScalarFunction] = [
@@ -62,9 +64,9 @@ private enum TimeFormat {
       throw PostgresError(
         .programLimitExceeded, "a pattern of to_char has \(longest) bytes at most")
     }
-    let days = Timestamp.floorDivide(moment, by: Timestamp.day)
+    let days = floorDivide(moment, by: Timestamp.day)
     let rest = moment - days * Timestamp.day
-    let (year, month, day) = Timestamp.civilDate(days + 10_957)
+    let (year, month, day) = Gregorian.date(days + 10_957)
     let seconds = rest / 1_000_000
     let numbers = [
       year, month, day, seconds / 3_600, seconds / 60 % 60, seconds % 60, rest / 1_000 % 1_000,

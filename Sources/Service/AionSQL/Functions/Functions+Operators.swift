@@ -1,3 +1,5 @@
+import AionModel
+
 extension ScalarFunction {
   /// Operators and SQL constructs that have no equivalent in SQLite.
   static let operators: [String: ScalarFunction] = {
@@ -68,7 +70,7 @@ extension ScalarFunction {
       let (moment, digits) = (values[0].integer ?? 0, min(max(0, values[1].integer ?? 6), 6))
       guard Timestamp.finite.contains(moment) else { return .integer(moment) }
       let unit = (digits..<6).reduce(into: 1 as Int64) { unit, _ in unit *= 10 }
-      return .integer(Timestamp.floorDivide(moment + unit / 2, by: unit) * unit)
+      return .integer(floorDivide(moment + unit / 2, by: unit) * unit)
     }
     // Converts the elements of an array to their text format.
     functions["texts"] = ScalarFunction([nil, .int4], .text) {

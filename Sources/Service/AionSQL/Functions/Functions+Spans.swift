@@ -1,3 +1,5 @@
+import AionModel
+
 extension ScalarFunction {
   /// Operators on times and intervals.
   static let spans: [String: ScalarFunction] = [
@@ -90,13 +92,14 @@ extension Timestamp {
     var days = floorDivide(moment, by: day)
     let time = moment - days * day
     if span.months != 0 {
-      let (year, month, dayOfMonth) = civilDate(days + daysFrom1970)
+      let (year, month, dayOfMonth) = Gregorian.date(days + daysFrom1970)
       let months = year * 12 + month - 1 + sign * span.months
       let (newYear, newMonth) = (
         floorDivide(months, by: 12), months - floorDivide(months, by: 12) * 12
       )
-      let first = daysSince1970(newYear, newMonth + 1, 1)
-      let next = daysSince1970(newMonth == 11 ? newYear + 1 : newYear, (newMonth + 1) % 12 + 1, 1)
+      let first = Gregorian.daysSince1970(newYear, newMonth + 1, 1)
+      let next = Gregorian.daysSince1970(
+        newMonth == 11 ? newYear + 1 : newYear, (newMonth + 1) % 12 + 1, 1)
       days = first + min(dayOfMonth, next - first) - 1 - daysFrom1970
     }
     let (start, isTooFar) = (days + sign * span.days).multipliedReportingOverflow(by: day)

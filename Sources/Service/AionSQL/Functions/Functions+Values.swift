@@ -1,3 +1,5 @@
+import AionModel
+
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -272,14 +274,14 @@ private enum Calendar {
   static func truncated(_ moment: Int64, to unit: String) throws(PostgresError) -> SQLValue {
     guard Timestamp.finite.contains(moment) else { return .integer(moment) }
     if let length = lengths[unit.lowercased()] {
-      return .integer(Timestamp.floorDivide(moment, by: length) * length)
+      return .integer(floorDivide(moment, by: length) * length)
     }
-    let days = Timestamp.floorDivide(moment, by: day)
+    let days = floorDivide(moment, by: day)
     // 2000-01-01 was a Saturday; weeks begin on Monday.
     if unit.lowercased() == "week" {
       return .integer((days + 1 - weekday(days)) * day)
     }
-    let (year, month, _) = Timestamp.civilDate(days + 10_957)
+    let (year, month, _) = Gregorian.date(days + 10_957)
     let first =
       switch unit.lowercased() {
       case "month": month
@@ -287,7 +289,7 @@ private enum Calendar {
       case "year": Int64(1)
       default: throw .unknownUnit(unit, for: "timestamps")
       }
-    return .integer((Timestamp.daysSince1970(year, first, 1) - 10_957) * day)
+    return .integer((Gregorian.daysSince1970(year, first, 1) - 10_957) * day)
   }
 
   static func part(_ name: String, of moment: Int64) throws(PostgresError) -> SQLValue {
@@ -295,9 +297,9 @@ private enum Calendar {
       return ["year", "epoch"].contains(name.lowercased())
         ? .real(moment < 0 ? -.infinity : .infinity) : .null
     }
-    let days = Timestamp.floorDivide(moment, by: day)
+    let days = floorDivide(moment, by: day)
     let rest = moment - days * day
-    let (year, month, dayOfMonth) = Timestamp.civilDate(days + 10_957)
+    let (year, month, dayOfMonth) = Gregorian.date(days + 10_957)
     switch name.lowercased() {
     case "year": return .real(Double(year))
     case "quarter": return .real(Double((month + 2) / 3))
@@ -312,7 +314,7 @@ private enum Calendar {
     case "week":
       // An ISO week is numbered by the position of its Thursday in the year.
       let thursday = days + 4 - weekday(days)
-      let year = Timestamp.civilDate(thursday + 10_957).0
+      let year = Gregorian.date(thursday + 10_957).0
       return .real(Double((thursday - firstDay(of: year)) / 7 + 1))
     case "epoch":
       let (sum, isTooLate) = moment.addingReportingOverflow(946_684_800_000_000)
@@ -326,7 +328,7 @@ private enum Calendar {
 
   /// In days since 2000-01-01.
   private static func firstDay(of year: Int64) -> Int64 {
-    Timestamp.daysSince1970(year, 1, 1) - 10_957
+    Gregorian.daysSince1970(year, 1, 1) - 10_957
   }
 }
 

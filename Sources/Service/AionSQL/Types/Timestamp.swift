@@ -18,7 +18,7 @@ package enum Timestamp {
     guard finite.contains(moment) else { return moment < 0 ? "-infinity" : "infinity" }
     let days = floorDivide(moment, by: day)
     let rest = moment - days * day
-    let (year, month, dayOfMonth) = civilDate(days + 10_957)
+    let (year, month, dayOfMonth) = Gregorian.date(days + 10_957)
     let era = year > 0 ? "" : " BC"
     let text = "\(pad(year > 0 ? year : 1 - year, 4))-\(pad(month, 2))-\(pad(dayOfMonth, 2))"
     if type == .date { return text + era }
@@ -52,10 +52,10 @@ package enum Timestamp {
     let number = { (part: Substring?) in Int64(part ?? "0") ?? 0 }
     let (year, month, dayOfMonth) = (number(match.1), number(match.2), number(match.3))
     let (hour, minute, second) = (number(match.4), number(match.5), number(match.6))
-    let days = daysSince1970(year, month, dayOfMonth)
+    let days = Gregorian.daysSince1970(year, month, dayOfMonth)
     guard year > 0, (1...12).contains(month), hour <= 24, minute < 60, second <= 60,
       year <= 294_276,
-      civilDate(days) == (year, month, dayOfMonth)
+      Gregorian.date(days) == (year, month, dayOfMonth)
     else {
       throw PostgresError("22008", "date/time field value out of range: \"\(text)\"")
     }
@@ -87,33 +87,6 @@ package enum Timestamp {
     if number == .min { return .min }
     let moment = Int64(number).multipliedReportingOverflow(by: day)
     return moment.overflow || !finite.contains(moment.partialValue) ? nil : moment.partialValue
-  }
-
-  /// The Gregorian year, month and day. Counts in eras of 400 years that begin on 1 March.
-  static func civilDate(_ daysSince1970: Int64) -> (Int64, Int64, Int64) {
-    let shifted = daysSince1970 + 719_468
-    let era = floorDivide(shifted, by: 146_097)
-    let day = shifted - era * 146_097
-    let year = (day - day / 1_460 + day / 36_524 - day / 146_096) / 365
-    let dayOfYear = day - (365 * year + year / 4 - year / 100)
-    let month = (5 * dayOfYear + 2) / 153
-    let calendar = month < 10 ? month + 3 : month - 9
-    return (
-      year + era * 400 + (calendar <= 2 ? 1 : 0), calendar, dayOfYear - (153 * month + 2) / 5 + 1
-    )
-  }
-
-  static func daysSince1970(_ year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
-    let year = month <= 2 ? year - 1 : year
-    let era = floorDivide(year, by: 400)
-    let yearOfEra = year - era * 400
-    let dayOfYear = (153 * (month > 2 ? month - 3 : month + 9) + 2) / 5 + day - 1
-    return era * 146_097 + yearOfEra * 365 + yearOfEra / 4 - yearOfEra / 100 + dayOfYear - 719_468
-  }
-
-  static func floorDivide(_ value: Int64, by divisor: Int64) -> Int64 {
-    let quotient = value / divisor
-    return value % divisor < 0 ? quotient - 1 : quotient
   }
 
   /// Formats microseconds as `03:04:05.25`.
@@ -155,6 +128,6 @@ extension WallTime {
   }
 
   package var microsecondsSince2000: Int64 {
-    Timestamp.floorDivide(nanosecondsSince1970, by: 1_000) - Self.from1970
+    floorDivide(nanosecondsSince1970, by: 1_000) - Self.from1970
   }
 }
