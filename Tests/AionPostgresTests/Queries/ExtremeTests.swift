@@ -232,6 +232,26 @@ struct ExtremeTests {
     "error 22008 date/time field value out of range: \"294276-12-31 24:00\""
 
   @Test(
+    "A time of day ends at 24:00, an offset at 15:59, and digits are those of ASCII",
+    arguments: [
+      ("24:00", "2026-01-03 00:00:00+00"), ("23:59:60", "2026-01-03 00:00:00+00"),
+      ("24:30", "error 22008"), ("24:00:00.1", "error 22008"), ("23:59:60.5", "error 22008"),
+      ("12:00+15:59", "2026-01-01 20:01:00+00"), ("12:00+100", "2026-01-02 11:00:00+00"),
+      ("12:00+16", "error 22009"), ("12:00+99", "error 22009"), ("12:00+01:60", "error 22009"),
+      ("１２:00", "error 22007"), ("12:00:00.５", "error 22007"),
+      ("12:00:00.1234567891", "2026-01-02 12:00:00.123457+00"),
+    ])
+  func clocks(clock: String, result: String) throws {
+    let answer = try #require(try reader.rows("SELECT timestamptz '2026-01-02 \(clock)'").first)
+    #expect(answer.hasPrefix(result))
+  }
+
+  @Test("A date ignores its time, also 24:00")
+  func dateWithClock() throws {
+    #expect(try reader.rows("SELECT date '2026-01-02 24:00'") == ["2026-01-02"])
+  }
+
+  @Test(
     "At the ends they give what PostgreSQL gives",
     arguments: [
       ("100::numeric(5, 1000)", "error 22003 numeric field overflow"),

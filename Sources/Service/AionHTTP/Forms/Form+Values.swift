@@ -176,26 +176,15 @@ extension FixedWidthInteger {
 }
 
 extension WallTime {
-  /// The inverse of `description`, which ascends with the time. It drops what is below a
-  /// millisecond.
+  /// The inverse of `description`, from 1970 on. It drops what is below a millisecond.
   fileprivate init?(iso text: String) {
     guard let zone = ["Z", "+00:00"].first(where: text.hasSuffix) else { return nil }
     let parts = text.dropLast(zone.count).split(separator: ".", omittingEmptySubsequences: false)
     let fraction = parts.count == 1 ? "0" : parts[1]
     guard parts.count <= 2, UInt64(digits: fraction) != nil else { return nil }
     let wanted = "\(parts[0]).\((fraction + "00").prefix(3))Z"
-    // Searching over `description` needs no second calendar, which could disagree with the first.
-    var (low, high) = (Int64(0), Int64.max / 1_000_000)
-    while low < high {
-      let middle = (low + high) / 2
-      if "\(WallTime(nanosecondsSince1970: middle * 1_000_000))" < wanted {
-        low = middle + 1
-      } else {
-        high = middle
-      }
-    }
-    self.init(nanosecondsSince1970: low * 1_000_000)
-    guard description == wanted else { return nil }
+    self.init(written: wanted)
+    guard self >= .epoch, description == wanted else { return nil }
   }
 }
 

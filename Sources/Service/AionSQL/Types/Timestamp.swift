@@ -1,10 +1,13 @@
 package import AionModel
+import AionText
 
 /// Timestamps as PostgreSQL represents them: microseconds since 2000-01-01 00:00 UTC.
 package enum Timestamp {
   /// In microseconds.
   static let day: Int64 = 86_400_000_000
   private static let secondsFrom1970: Int64 = 946_684_800
+  /// As in PostgreSQL.
+  private static let largestOffsetHours: Int64 = 15
 
   /// From 4714-11-24 BC to the end of 294276, as in PostgreSQL.
   static let finite: ClosedRange<Int64> = -211_813_488_000_000_000...9_223_371_331_199_999_999
@@ -39,36 +42,27 @@ package enum Timestamp {
         "'\(word)' is not offered as a time here",
         hint: "Use now(), current_date - 1 or to_timestamp(0).")
     }
-    let pattern =
-      #/
-      \s* (\d{4,6})-(\d{1,2})-(\d{1,2})
-      (?: [T\s]\s* (\d{1,2}):(\d{2}) (?: :(\d{2}) (?:\.(\d{1,9}))? )? )?
-      \s* (?: (Z|z|UTC) | ([+\-])(\d{1,2}):?(\d{2})? )? \s*
-      /#
     let short = text.withSingleBlanks
-    guard short.utf8.count <= longestText, let match = short.wholeMatch(of: pattern) else {
+    guard short.utf8.count <= longestText, let written = WrittenTime(short) else {
       throw type.invalidTime(text)
     }
-    let number = { (part: Substring?) in Int64(part ?? "0") ?? 0 }
-    let (year, month, dayOfMonth) = (number(match.1), number(match.2), number(match.3))
-    let (hour, minute, second) = (number(match.4), number(match.5), number(match.6))
-    let days = Gregorian.daysSince1970(year, month, dayOfMonth)
-    guard year > 0, (1...12).contains(month), hour <= 24, minute < 60, second <= 60,
-      year <= 294_276,
-      Gregorian.date(days) == (year, month, dayOfMonth)
-    else {
-      throw PostgresError("22008", "date/time field value out of range: \"\(text)\"")
+    var outOfRange: PostgresError {
+      PostgresError("22008", "date/time field value out of range: \"\(text)\"")
     }
-    // A seventh digit rounds the sixth.
-    let digits = (String(match.7 ?? "") + "0000000").prefix(7)
-    let offset = (number(match.10) * 60 + number(match.11)) * (match.9 == "-" ? -60 : 60)
-    let local = days * 86_400 + hour * 3_600 + minute * 60 + second - secondsFrom1970
-    let seconds = type == .timestamptz ? local - offset : local
-    let moment = seconds * 1_000_000 + (number(digits) + 5) / 10
-    guard finite.contains(moment) else {
-      throw PostgresError("22008", "date/time field value out of range: \"\(text)\"")
+    // A seventh digit of the fraction rounds the sixth.
+    let time = ((written.clock?.nanoseconds ?? 0) + 500) / 1_000
+    guard written.clock?.isInRange != false, time <= day else { throw outOfRange }
+    if let offset = written.offset, offset.hours > largestOffsetHours || offset.minutes >= 60 {
+      throw PostgresError("22009", "time zone displacement out of range: \"\(text)\"")
     }
-    return type == .date ? beginningOfDay(moment) : moment
+    guard (1...294_276).contains(written.year), let days = written.daysSince1970 else {
+      throw outOfRange
+    }
+    let offset = type == .timestamptz ? written.offset?.seconds ?? 0 : 0
+    let midnight = (days * 86_400 - secondsFrom1970 - offset) * 1_000_000
+    let moment = type == .date ? midnight : midnight + time
+    guard finite.contains(moment) else { throw outOfRange }
+    return moment
   }
 
   static func beginningOfDay(_ moment: Int64) -> Int64 {
