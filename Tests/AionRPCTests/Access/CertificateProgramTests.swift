@@ -94,6 +94,15 @@ struct CertificateProgramTests {
     #expect(damaged.exitCode == 1 && damaged.errors.contains("line 1, 'what'"), "\(damaged.errors)")
   }
 
+  @Test("A start without a zone keeps its time of day")
+  func startWithoutZone() async throws {
+    defer { try? FileManager.default.removeItem(at: folder) }
+    _ = try await certs("ca", "--not-before", "2026-03-01T12:00:00")
+    let text = try await Program.run(
+      "openssl", ["x509", "-noout", "-startdate", "-in", path("ca.pem")])
+    #expect(text.output.contains("Mar  1 12:00:00 2026 GMT"))
+  }
+
   @Test("The list says who they are, until when, and what is wrong; as a table and as JSON")
   func listed() async throws {
     defer { try? FileManager.default.removeItem(at: folder) }
@@ -171,6 +180,7 @@ struct CertificateProgramTests {
       ["replica", "a", "--host", "-a"], ["client", "a"], ["client", "a", "--role", "root"],
       ["replica", "a", "--days", "0"], ["replica", "a", "--key-type", "rsa512"],
       ["replica", "a", "--not-before", "soon"], ["replica", "a", "--not-before", "2263-01-01"],
+      ["replica", "a", "--not-before", "2026-02-30"],
     ]
     for misuse in misuses {
       let ended = try await Program.aionctl(["certs"] + misuse + ["--directory", folder.path])

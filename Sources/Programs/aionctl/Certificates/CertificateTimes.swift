@@ -1,12 +1,7 @@
 import AionModel
 import AionRPC
+import AionText
 import ArgumentParser
-
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
 
 /// The start of a certificate's validity, as a person writes it.
 struct StartTime: ExpressibleByArgument {
@@ -14,17 +9,14 @@ struct StartTime: ExpressibleByArgument {
 
   /// 1950 to 2149, in seconds since 1970. A certificate is valid for a century at most, and
   /// `WallTime` ends in 2262.
-  private static let range = -631_152_000..<5_680_281_600.0
+  private static let range: Range<Int64> = -631_152_000..<5_680_281_600
 
-  /// `2026-03-01`, or `2026-03-01T12:00:00Z`.
+  /// `2026-03-01`, or `2026-03-01T12:00:00Z`. A time without a zone is in UTC.
   init?(argument: String) {
-    let date = Date.ISO8601FormatStyle()
-    guard
-      let found = (try? date.parse(argument)) ?? (try? date.year().month().day().parse(argument)),
-      Self.range.contains(found.timeIntervalSince1970)
-    else { return nil }
-    let seconds = Int64(found.timeIntervalSince1970)
-    time = WallTime(nanosecondsSince1970: seconds * 1_000_000_000)
+    guard let found = WallTime(written: argument), Self.range.contains(found.wholeSeconds) else {
+      return nil
+    }
+    time = WallTime(nanosecondsSince1970: found.wholeSeconds * 1_000_000_000)
   }
 }
 
