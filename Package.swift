@@ -75,7 +75,9 @@ let core: [Target] = [
     name: "AionNode", dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"]),
   .target(
     name: "AionFiles",
-    dependencies: [.target(name: "CLinuxFiles", condition: .when(platforms: [.linux]))]),
+    dependencies: [
+      "AionModel", "AionText", .target(name: "CLinuxFiles", condition: .when(platforms: [.linux])),
+    ]),
   .target(
     name: "AionCluster",
     dependencies: [
@@ -139,7 +141,8 @@ let programs: [Target] = [
   .executableTarget(
     name: "aiond",
     dependencies: [
-      "AionModel", "AionText", "AionPlacement", "AionLog", "AionCluster", "AionRPC", "AionPostgres",
+      "AionFiles", "AionModel", "AionText", "AionPlacement", "AionLog", "AionCluster", "AionRPC",
+      "AionPostgres",
       "AionConfiguration", "AionOutput", "AionServer", "CJemalloc", argumentParser, logging,
       "AionCatalog", "AionRaft", "AionInspection", signals,
     ]),
@@ -250,7 +253,7 @@ let examples: [Target] = [
   .executableTarget(
     name: "sharded-store",
     dependencies: [
-      "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreRig", "StoreEngine",
+      "AionFiles", "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreRig", "StoreEngine",
       "StoreService", "AionEngineChecks", "AionText", "aiond", argumentParser, signals,
     ], swiftSettings: driver),
   .target(
@@ -356,7 +359,8 @@ let tests: [Target] = [
   .testTarget(
     name: "AionPostgresTests",
     dependencies: [
-      "AionText", "AionMetadata", "AionModel", "AionCatalog", "AionRPC", "AionPostgres",
+      "AionFiles", "AionText", "AionMetadata", "AionModel", "AionCatalog", "AionRPC",
+      "AionPostgres",
       "ClusterRig", "AionSQL",
       "AionPasswords",
       "aiond", "aionctl", nioCore, nioPosix, nioEmbedded, crypto,

@@ -1,3 +1,4 @@
+import AionFiles
 import AionOutput
 import AionRPC
 import AionServer

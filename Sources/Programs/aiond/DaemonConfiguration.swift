@@ -1,5 +1,6 @@
 import AionCluster
 import AionConfiguration
+import AionFiles
 import AionModel
 import AionPlacement
 import AionPostgres

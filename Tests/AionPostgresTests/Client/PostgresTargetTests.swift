@@ -1,3 +1,4 @@
+import AionFiles
 import AionPostgres
 import AionRPC
 import Testing

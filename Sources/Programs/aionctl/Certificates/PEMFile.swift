@@ -1,3 +1,4 @@
+import AionFiles
 import AionRPC
 import SwiftASN1
 

@@ -1,4 +1,5 @@
 import AionCatalog
+import AionFiles
 import AionModel
 import AionOutput
 import AionRPC

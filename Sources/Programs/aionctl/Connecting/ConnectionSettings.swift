@@ -1,3 +1,4 @@
+import AionFiles
 import AionModel
 import AionOutput
 import AionRPC

@@ -1,13 +1,6 @@
 import AionFiles
+import AionModel
 import AionText
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
 
 /// A configuration file as texts by key. The forms of the settings check the values later.
 struct ConfigurationFile {
@@ -29,15 +22,12 @@ struct ConfigurationFile {
   }
 
   private func bytes() throws(ConfigurationFileFault) -> [UInt8] {
-    var bytes = [UInt8](repeating: 0, count: Self.byteLimit + 1)
-    guard let file = fopen(path, "re") else { throw systemFault(errno) }
-    defer { fclose(file) }
-    let count = fread(&bytes, 1, Self.byteLimit + 1, file)
-    guard ferror(file) == 0 else { throw systemFault(errno) }
-    guard count <= Self.byteLimit else {
-      throw fault("it is too long; of its bytes at most \(Self.byteLimit) are read")
+    do { return try TextFile.bytes(of: path, atMost: ByteCount(Self.byteLimit)) } catch {
+      guard case .unreadable(_, let number) = error else {
+        throw fault("it is too long; of its bytes at most \(Self.byteLimit) are read")
+      }
+      throw fault(SystemError(number).description.lowercased())
     }
-    return Array(bytes[..<count])
   }
 
   /// `"a.b"` and the key `b` in the object `a` are the same.
@@ -77,10 +67,6 @@ struct ConfigurationFile {
 
   private func twice(_ key: String, in line: Int, after first: Int) -> ConfigurationFileFault {
     fault("line \(line): \(key) stands twice, before in line \(first)")
-  }
-
-  private func systemFault(_ number: Int32) -> ConfigurationFileFault {
-    fault(SystemError(number).description.lowercased())
   }
 
   private func fault(_ reason: String) -> ConfigurationFileFault {

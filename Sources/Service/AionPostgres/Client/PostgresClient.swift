@@ -1,3 +1,4 @@
+import AionFiles
 import AionModel
 import AionPasswords
 package import AionRPC

@@ -1,3 +1,4 @@
+package import AionFiles
 package import AionRPC
 import AionText
 

@@ -1,3 +1,4 @@
+import AionFiles
 package import AionModel
 import Synchronization
 

@@ -1,3 +1,4 @@
+import AionFiles
 import AionText
 
 /// Certificates that are refused although they are valid.

@@ -1,3 +1,4 @@
+import AionFiles
 package import NIOSSL
 import Synchronization
 

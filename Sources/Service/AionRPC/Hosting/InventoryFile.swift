@@ -104,19 +104,10 @@ package struct InventoryFile: Sendable {
   }
 
   private func contents() throws(ClusterError) -> ByteBuffer? {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else {
-      if errno == ENOENT { return nil }
-      throw failure(to: "opened")
+    do { return ByteBuffer(bytes: try SystemFile.contents(of: path)) } catch {
+      guard error.meaning == .notFound else { throw failure(to: "read", error) }
+      return nil
     }
-    defer { close(descriptor) }
-    var all = ByteBuffer()
-    var part = [UInt8](repeating: 0, count: 1 << 16)
-    while case let count = read(descriptor, &part, part.count), count != 0 {
-      guard count > 0 else { throw failure(to: "read") }
-      all.writeBytes(part[..<count])
-    }
-    return all
   }
 
   private func append(_ bytes: [UInt8]) throws(ClusterError) {

@@ -1,3 +1,5 @@
+import AionFiles
+
 #if canImport(FoundationEssentials)
   import FoundationEssentials
 #else
@@ -47,16 +49,7 @@ extension MetricsText {
   private static let bootTime: Double? = text(of: "/proc/stat").split(separator: "\n")
     .first { $0.hasPrefix("btime ") }.flatMap { Double($0.dropFirst("btime ".count)) }
 
-  /// These files state no length.
   private static func text(of path: String) -> String {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { return "" }
-    defer { close(descriptor) }
-    var bytes: [UInt8] = []
-    var part = [UInt8](repeating: 0, count: 4_096)
-    while case let count = read(descriptor, &part, part.count), count > 0 {
-      bytes += part[..<count]
-    }
-    return String(decoding: bytes, as: UTF8.self)
+    String(decoding: (try? SystemFile.contents(of: path)) ?? [], as: UTF8.self)
   }
 }

@@ -1,14 +1,5 @@
-import AionFiles
 package import AionModel
 package import AionText
-
-#if canImport(Glibc)
-  import Glibc
-#elseif canImport(Musl)
-  import Musl
-#else
-  import Darwin
-#endif
 
 /// Text files that people write or hand over, as `LineReader` reads them.
 package enum TextFile {
@@ -49,10 +40,9 @@ package enum TextFile {
   package static func bytes(
     of path: String, atMost limit: ByteCount
   ) throws(TextFileFault) -> [UInt8] {
-    var bytes: [UInt8] = []
-    try forEachChunk(of: path) { chunk in
-      bytes += chunk
-      return bytes.count <= limit.bytes
+    let bytes: [UInt8]
+    do { bytes = try SystemFile.contents(of: path, stoppingAbove: limit.bytes) } catch {
+      throw .unreadable(path: path, errno: error.number)
     }
     guard bytes.count <= limit.bytes else { throw .tooLong(path: path, limit: limit) }
     return bytes
@@ -62,13 +52,8 @@ package enum TextFile {
   package static func forEachChunk(
     of path: String, _ body: (ArraySlice<UInt8>) -> Bool
   ) throws(TextFileFault) {
-    let descriptor = open(path, O_RDONLY | O_CLOEXEC)
-    guard descriptor >= 0 else { throw .unreadable(path: path, errno: errno) }
-    defer { close(descriptor) }
-    var chunk = [UInt8](repeating: 0, count: 1 << 16)
-    while case let count = read(descriptor, &chunk, chunk.count), count != 0 {
-      if count > 0, !body(chunk[..<count]) { return }
-      if count < 0, errno != EINTR { throw .unreadable(path: path, errno: errno) }
+    do { try SystemFile.forEachChunk(of: path, body) } catch {
+      throw .unreadable(path: path, errno: error.number)
     }
   }
 }
