@@ -280,7 +280,7 @@ let tests: [Target] = [
   .target(name: "ErrorSamples", dependencies: ["AionModel"], swiftSettings: driver),
   .testTarget(name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"]),
   .testTarget(name: "AionWireTests", dependencies: ["AionWire"]),
-  .testTarget(name: "AionFilesTests", dependencies: ["AionFiles"]),
+  .testTarget(name: "AionFilesTests", dependencies: ["AionModel", "AionText", "AionFiles"]),
   .testTarget(name: "AionTextTests", dependencies: ["AionModel", "AionText"]),
   .testTarget(
     name: "AionRaftTests",

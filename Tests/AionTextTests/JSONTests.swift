@@ -70,22 +70,12 @@ struct JSONTests {
     #expect(throws: JSONFault.self) { try line(text) }
   }
 
-  @Test("A file is UTF-8, UTF-16 or UTF-32, with or without a mark; comments are not checked")
+  @Test("A file is UTF-8, with or without a mark; comments are not checked")
   func encodings() throws {
-    func bytes(_ units: [UInt32], width: Int, isBigEndian: Bool) -> [UInt8] {
-      units.flatMap { unit in
-        let bytes = (0..<width).map { UInt8(truncatingIfNeeded: unit >> (8 * $0)) }
-        return isBigEndian ? Array(bytes.reversed()) : bytes
-      }
-    }
     let plain = #"["é😀"]"#
-    for text in [plain, "\u{FEFF}" + plain] {
-      for isBigEndian in [false, true] {
-        let (short, long) = (text.utf16.map { UInt32($0) }, text.unicodeScalars.map(\.value))
-        #expect(try file(bytes(short, width: 2, isBigEndian: isBigEndian)) == plain)
-        #expect(try file(bytes(long, width: 4, isBigEndian: isBigEndian)) == plain)
-      }
-    }
+    #expect(try file(plain.utf8) == plain)
+    #expect(try file("\u{FEFF}\(plain)".utf8) == plain)
+    #expect(throws: TextFault.self) { try file([0x5B, 0, 0x5D, 0]) }
     #expect(try file(Array("\(plain) // ".utf8) + [0xFC]) == plain)
     #expect(throws: TextFault.self) { try file([0x22, 0xFC, 0x22]) }
   }

@@ -5,13 +5,6 @@ import Testing
 struct LineReaderTests {
   private static let lines = ["# tokens", "", "reader läsen 😀", "  admin\tgeheim  ", "last"]
 
-  private static func utf16(_ text: String, isBigEndian: Bool) -> [UInt8] {
-    "\u{FEFF}\(text)".utf16.flatMap { unit in
-      let bytes = [UInt8(unit >> 8), UInt8(unit & 0xFF)]
-      return isBigEndian ? bytes : bytes.reversed()
-    }
-  }
-
   /// The same lines in every form that is read.
   private static var forms: [(name: String, bytes: [UInt8])] {
     ["\n", "\r\n", "\r"].flatMap { end in
@@ -19,14 +12,12 @@ struct LineReaderTests {
       return [text, text + end].flatMap { text in
         [
           ("UTF-8", Array(text.utf8)), ("a mark", Array("\u{FEFF}\(text)".utf8)),
-          ("UTF-16LE", utf16(text, isBigEndian: false)),
-          ("UTF-16BE", utf16(text, isBigEndian: true)),
         ].map { ("\($0.0), \(end.debugDescription)", $0.1) }
       }
     }
   }
 
-  @Test("Line ends, byte-order marks and UTF-16 make no difference, wherever the bytes are cut")
+  @Test("Line ends and byte-order marks make no difference, wherever the bytes are cut")
   func forms() throws {
     for form in Self.forms {
       let whole = try LineReader.lines(of: form.bytes)
@@ -68,12 +59,10 @@ struct LineReaderTests {
       (Array("a\nb\u{0}\n".utf8), 2, TextFault.Reason.nul),
       (Array("a\r\n".utf8) + [0x6C, 0xE4], 2, .notUTF8),
       ([0xC3, 0x0A, 0xA4], 1, .notUTF8),
-      // UTF-16 without its mark, cut in the middle, and with half a surrogate pair.
+      // UTF-16 without its mark, and with it.
       ([0x61, 0, 0x0A, 0], 1, .nul),
-      ([0xFF, 0xFE, 0x61, 0, 0x0A, 0, 0x62], 2, .notUTF8),
-      ([0xFF, 0xFE, 0x3D, 0xD8, 0x61, 0], 1, .notUTF8),
-      ([0xFE, 0xFF, 0xDE, 0, 0, 0x0A], 1, .notUTF8),
-      ([0xFE, 0xFF, 0, 0x0A, 0xD8, 0x3D], 2, .notUTF8),
+      ([0xFF, 0xFE, 0x61, 0, 0x0A, 0], 1, .utf16),
+      ([0xFE, 0xFF, 0, 0x61, 0, 0x0A], 1, .utf16),
     ])
   func refused(bytes: [UInt8], line: Int, reason: TextFault.Reason) {
     let fault = #expect(throws: TextFault.self) { try LineReader.lines(of: bytes) }

@@ -1,7 +1,14 @@
 package import AionModel
 package import AionText
 
-/// Text files that people write or hand over, as `LineReader` reads them.
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
+/// Text files that people write or hand over. A regular file may be UTF-8, or UTF-16 with its
+/// byte-order mark. A pipe is a stream of UTF-8.
 package enum TextFile {
   /// The maximum size of a list that people maintain, such as tokens and revoked certificates.
   package static let listLimit = ByteCount.mebibytes(16)
@@ -12,7 +19,7 @@ package enum TextFile {
   package static func lines(
     of path: String, atMost limit: ByteCount
   ) throws(TextFileFault) -> [TextLine] {
-    let bytes = try bytes(of: path, atMost: limit)
+    let bytes = try utf8(of: path, atMost: limit)
     do throws(TextFault) { return try LineReader.lines(of: bytes) } catch {
       throw .notText(path: path, error)
     }
@@ -28,13 +35,25 @@ package enum TextFile {
   /// A file in PEM, with LF. Text around its blocks may be in any encoding, so bytes that are not
   /// UTF-8 stay as they are.
   package static func pem(of path: String) throws(TextFileFault) -> [UInt8] {
-    let bytes = try bytes(of: path, atMost: listLimit)
+    let bytes = try utf8(of: path, atMost: listLimit)
     let lines = try? LineReader.lines(of: bytes)
     // The library takes no empty buffer.
     return lines.map { $0.flatMap { $0.bytes + newline } + newline } ?? bytes
   }
 
   private static let newline = Array("\n".utf8)
+
+  /// The text of a small file. What Foundation cannot decode is returned as it is, so that
+  /// `LineReader` can name the line.
+  package static func utf8(
+    of path: String, atMost limit: ByteCount
+  ) throws(TextFileFault) -> [UInt8] {
+    var encoding = String.Encoding.utf8
+    guard let size = SystemFile.size(ofRegular: path), size <= limit.bytes,
+      let text = try? String(contentsOfFile: path, usedEncoding: &encoding)
+    else { return try bytes(of: path, atMost: limit) }
+    return Array(text.utf8)
+  }
 
   /// The contents of a file, up to its end rather than its size: a pipe has no size.
   package static func bytes(

@@ -1,4 +1,4 @@
-/// Reads a text file line by line, with the line ends and encodings of any editor or system.
+/// Reads a stream of UTF-8 line by line, with the line ends of any editor or system.
 ///
 ///     var reader = LineReader()
 ///     reader.append(bytes)
@@ -9,11 +9,9 @@
 /// |-----------------------------------|--------------------------------------------------|
 /// | LF, CR LF, CR                     | the end of a line; the last one may lack it      |
 /// | U+FEFF at the beginning of a line | nothing; `cat` leaves one where files are joined |
-/// | UTF-16 with its byte-order mark   | the same text                                    |
 /// | NUL, and bytes that are not UTF-8 | a `TextFault` with the line                      |
 package struct LineReader: Sendable {
-  private var decoder = TextDecoder()
-  /// The text as UTF-8. The next line begins at `begin`.
+  /// The next line begins at `begin`.
   private var text: [UInt8] = []
   private var begin = 0
   /// The bytes before this place have no line end.
@@ -31,14 +29,11 @@ package struct LineReader: Sendable {
     text.removeFirst(begin)
     searched -= begin
     begin = 0
-    decoder.decode(bytes, into: &text)
+    text += bytes
   }
 
   /// Call this after the last bytes.
-  package mutating func finish() {
-    decoder.finish(into: &text)
-    isFinished = true
-  }
+  package mutating func finish() { isFinished = true }
 
   /// The next line; nil when more bytes are needed, or there are no more.
   package mutating func next() throws(TextFault) -> TextLine? {
@@ -66,6 +61,9 @@ package struct LineReader: Sendable {
 
   private func checked(_ line: ArraySlice<UInt8>) throws(TextFault) -> TextLine {
     if takesAnyBytes { return TextLine(number: number, bytes: line) }
+    if number == 1, line.starts(with: [0xFF, 0xFE]) || line.starts(with: [0xFE, 0xFF]) {
+      throw TextFault(line: number, reason: .utf16)
+    }
     guard !line.contains(0) else { throw TextFault(line: number, reason: .nul) }
     let isText = line.allSatisfy { $0 < 0x80 } || String(validating: line, as: UTF8.self) != nil
     guard isText else { throw TextFault(line: number, reason: .notUTF8) }

@@ -2,12 +2,15 @@
 package struct TextFault: Error, Hashable, Sendable, CustomStringConvertible {
   package enum Reason: Hashable, Sendable, CustomStringConvertible {
     case notUTF8
+    /// It begins with the byte-order mark of UTF-16.
+    case utf16
     case nul
     case tooLong(bytes: Int)
 
     package var description: String {
       switch self {
       case .notUTF8: "text that is not UTF-8"
+      case .utf16: "text in UTF-16"
       case .nul: "a NUL character"
       case .tooLong(let bytes): "longer than \(bytes) bytes"
       }
@@ -20,7 +23,7 @@ package struct TextFault: Error, Hashable, Sendable, CustomStringConvertible {
 
   package var description: String {
     switch reason {
-    case .notUTF8, .nul: "line \(line): \(reason); save the file as UTF-8"
+    case .notUTF8, .utf16, .nul: "line \(line): \(reason); save the file as UTF-8"
     case .tooLong: "line \(line): \(reason)"
     }
   }

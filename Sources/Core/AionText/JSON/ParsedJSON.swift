@@ -61,27 +61,9 @@ extension ParsedJSON {
   /// commas, keys without quotes, single quotes, and more forms of numbers. Comments may be in any
   /// encoding that includes ASCII.
   ///
-  /// - Throws: `TextFault` if it is no text in UTF-8, UTF-16 or UTF-32; `JSONFault`.
+  /// - Throws: `TextFault` if it is no text in UTF-8; `JSONFault`.
   package init(file: [UInt8]) throws {
-    let file = Self.recognizable(file)
     var parser = JSONParser(LineReader.normalized(file)[...], source: .file, deepest: 64)
     do { self = try parser.document() } catch { throw LineReader.fault(in: file) ?? error }
-  }
-
-  /// The file in an encoding that `LineReader` knows. JSON begins with ASCII, so its first zeros
-  /// show UTF-32, and UTF-16 without a byte-order mark (RFC 4627, section 3).
-  private static func recognizable(_ file: [UInt8]) -> [UInt8] {
-    guard file.count >= 4 else { return file }
-    switch (file[0], file[1], file[2], file[3]) {
-    case (1..., 0, 1..., 0): return [0xFF, 0xFE] + file
-    case (0, 1..., 0, 1...): return [0xFE, 0xFF] + file
-    case (1..., _, 0, 0), (0, 0, _, 1...):
-      let units = stride(from: 0, to: file.count, by: 4).map { start in
-        let bytes = Array(file[start...].prefix(4))
-        return (file[0] == 0 ? bytes : bytes.reversed()).reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
-      }
-      return String(validating: units, as: UTF32.self).map { Array($0.utf8) } ?? file
-    default: return file
-    }
   }
 }

@@ -26,7 +26,7 @@ public struct Transcript: Sendable {
     public var expected: [String]
   }
 
-  /// Reads a file with any line ends and any encoding that `LineReader` reads.
+  /// Reads a file in UTF-8, with any line ends.
   ///
   /// - Throws: `TranscriptError`, or a fault with the first line that is not text.
   public init(file: [UInt8]) throws {

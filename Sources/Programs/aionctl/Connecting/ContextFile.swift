@@ -37,7 +37,7 @@ struct ContextFile {
     path = value("AIONCTL_CONTEXTS") ?? settings.map { "\($0)/aionctl/contexts.json" } ?? ""
     guard FileManager.default.fileExists(atPath: path) else { return }
     do {
-      let bytes = try TextFile.bytes(of: path, atMost: Self.sizeLimit)
+      let bytes = try TextFile.utf8(of: path, atMost: Self.sizeLimit)
       let root = try ParsedJSON(file: bytes)
       contents = try decode(root)
       if root.hasComments { commented = bytes }

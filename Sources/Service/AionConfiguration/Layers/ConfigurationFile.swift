@@ -22,7 +22,7 @@ struct ConfigurationFile {
   }
 
   private func bytes() throws(ConfigurationFileFault) -> [UInt8] {
-    do { return try TextFile.bytes(of: path, atMost: ByteCount(Self.byteLimit)) } catch {
+    do { return try TextFile.utf8(of: path, atMost: ByteCount(Self.byteLimit)) } catch {
       guard case .unreadable(_, let number) = error else {
         throw fault("it is too long; of its bytes at most \(Self.byteLimit) are read")
       }

@@ -5,7 +5,7 @@ import AionText
 ///
 /// A file has one serial number on each line, and after white space a remark. Empty lines, and
 /// those that begin with `#`, are skipped. Line ends and encodings of any editor are accepted
-/// (`LineReader`). Numbers are hexadecimal; one of 16 to 40 decimal digits also counts as decimal.
+/// (`TextFile`). Numbers are hexadecimal; one of 16 to 40 decimal digits also counts as decimal.
 public struct RevocationList: Sendable, Equatable {
   /// The serial numbers of the certificates.
   public private(set) var serials: Set<CertificateSerial> = []
@@ -79,7 +79,7 @@ extension RevocationList {
   public init(file: String) throws(TLSFault) {
     let bytes: [UInt8]
     do throws(TextFileFault) {
-      bytes = try TextFile.bytes(of: file, atMost: TextFile.listLimit)
+      bytes = try TextFile.utf8(of: file, atMost: TextFile.listLimit)
     } catch {
       guard case .tooLong = error else { throw .notARevocationList(file: file, nil) }
       let complaint = "longer than \(TextFile.listLimit), the most that is read"
