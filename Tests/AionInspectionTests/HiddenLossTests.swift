@@ -44,6 +44,22 @@ struct HiddenLossTests {
     withExtendedLifetime(shop) {}
   }
 
+  @Test("A repair keeps earlier losses, also after a byte that is not UTF-8 or without a time")
+  func damagedLosses() throws {
+    let shop = try Workshop()
+    try shop.writeEach(1...20)
+    shop.log?.close()
+    let line = "5 2026-03-01T12:30:05.250Z\n"
+    try (Data(line.utf8) + [0xE4, 0x0A] + Data("7\n".utf8)).write(
+      to: URL(fileURLWithPath: try shop.data().path + "/accepted-loss"))
+    let repaired = shop.place("repaired")
+    try RepairPlan(for: try shop.data()).write(
+      from: try shop.data(), into: repaired, acceptingLossFrom: nil, now: Workshop.time(400))
+    let kept = try String(contentsOfFile: repaired + "/accepted-loss", encoding: .utf8)
+    #expect(kept == line + "7 1970-01-01T00:00:00.000Z\n")
+    withExtendedLifetime(shop) {}
+  }
+
   @Test("The end of a log is unmarked if it was not closed and no process writes it")
   func unmarked() throws {
     func marks(_ path: String) throws -> [Bool] {

@@ -8,12 +8,6 @@ import AionLog
 import AionModel
 import AionText
 
-#if canImport(FoundationEssentials)
-  import FoundationEssentials
-#else
-  import Foundation
-#endif
-
 /// A loss that an operator accepted with `aionlog repair --accept-loss`.
 ///
 /// The repaired log is intact, so nothing else in the directory shows that it once was longer.
@@ -23,17 +17,15 @@ struct AcceptedLoss: Sendable {
 
   private static let fileName = acceptedLossName
 
-  /// Lines that cannot be understood are ignored.
-  static func all(in data: DataDirectory) -> [AcceptedLoss] {
-    let file = FileManager.default.contents(atPath: data.path + "/" + fileName) ?? Data()
-    return ((try? LineReader.lines(of: Array(file))) ?? []).compactMap { line in
-      let fields = line.words()
-      guard fields.count >= 2, let first = UInt64(fields[0]),
-        let time = WallTime(fields[1], now: .epoch)
-      else { return nil }
-      return AcceptedLoss(first: LogIndex(first), time: time)
+  /// The losses that an opening sees. A time that cannot be understood becomes `WallTime.epoch`.
+  static func read(in data: DataDirectory) throws(LogFault) -> [AcceptedLoss] {
+    try data.files.acceptedLosses().map {
+      AcceptedLoss(first: $0.first, time: WallTime(written: $0.time) ?? .epoch)
     }
   }
+
+  /// For reports; empty if the file cannot be read.
+  static func all(in data: DataDirectory) -> [AcceptedLoss] { (try? read(in: data)) ?? [] }
 
   /// Writes no file if there is no loss.
   static func write(_ losses: [AcceptedLoss], to directory: PosixLogDirectory) throws(FileError) {

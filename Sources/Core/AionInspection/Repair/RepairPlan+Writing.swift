@@ -37,10 +37,11 @@ extension RepairPlan {
   ) throws {
     try requireWritable(data, into: path, acceptingLossFrom: acceptedLoss, now: now)
     let group = try group(of: data, now: now)
+    let earlier = try AcceptedLoss.read(in: data)
     let new = try PosixLogDirectory(path: path, creating: true)
     // Written first, so that no crash leaves the shorter log without it.
     let accepted = firstLost.map { [AcceptedLoss(first: $0, time: now)] } ?? []
-    try AcceptedLoss.write(AcceptedLoss.all(in: data) + accepted, to: new)
+    try AcceptedLoss.write(earlier + accepted, to: new)
     // The log begins before the snapshot is copied, so that opening finds the snapshot to be newer.
     _ = try Log.open(new, as: identity, beginning: group, now: now)
     if let snapshot {

@@ -85,12 +85,19 @@ extension LogOpening {
 extension LogDirectory {
   /// The first entry of the newest loss that a repair has accepted.
   package func acceptedLoss() throws(LogFault) -> LogIndex? {
-    guard (try? names())?.contains(acceptedLossName) != false else { return nil }
-    // An editor may have added a byte order mark, or saved the file as UTF-16.
+    try acceptedLosses().map(\.first).max()
+  }
+
+  /// The lines of the file that begin with an index, each with the word after it.
+  package func acceptedLosses() throws(LogFault) -> [(first: LogIndex, time: String)] {
+    guard (try? names())?.contains(acceptedLossName) != false else { return [] }
+    // We write only ASCII. Other bytes, such as an editor's byte-order mark, must not hide a loss.
     let text = try smallFile(acceptedLossName, limit: 1 << 20)?.filter { (1...127).contains($0) }
-    return text?.split(separator: UInt8(ascii: "\n")).compactMap { line in
-      line.split { $0 <= UInt8(ascii: " ") }.first
-        .flatMap { UInt64(String(decoding: $0, as: UTF8.self)) }
-    }.max().map { LogIndex($0) }
+    let lines = text?.split { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") } ?? []
+    return lines.compactMap { line in
+      let words = line.split { $0 <= UInt8(ascii: " ") }.map { String(decoding: $0, as: UTF8.self) }
+      guard let first = words.first.flatMap({ UInt64($0) }) else { return nil }
+      return (LogIndex(first), words.dropFirst().first ?? "")
+    }
   }
 }
