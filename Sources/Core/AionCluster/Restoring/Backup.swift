@@ -1,4 +1,5 @@
 public import AionCatalog
+import AionFiles
 import AionLog
 public import AionModel
 import AionNode
@@ -91,7 +92,7 @@ extension CatalogBackup {
   }
 
   /// Reads and verifies a file of `backup(to:)` or `aionctl snapshot save`, or a snapshot out of a
-  /// data directory. It blocks meanwhile.
+  /// data directory. A backup may also come through a pipe. It blocks meanwhile.
   ///
   /// - Throws: The reason why the file cannot be read, or is no intact backup.
   public init(path: String) throws(ClusterError) {
@@ -107,25 +108,27 @@ extension CatalogBackup {
       try PosixLogFile(reading: path)
     }
     var decoder = BackupDecoder(keeping: kept)
-    var offset = ByteCount.zero
-    let buffer = UnsafeMutableRawBufferPointer.allocate(
-      byteCount: BackupChunks.length, alignment: 1)
-    defer { buffer.deallocate() }
-    while true {
-      let count = try ClusterError.naming(path) { () throws(FileError) in
-        try file.read(into: buffer, at: offset)
-      }
-      guard count > .zero else { break }
-      offset += count
-      try ClusterError.inBackup(path) { () throws(ClusterError) in
-        try decoder.read(ArraySlice(buffer[..<count.bytes]))
+    var refusal: ClusterError?
+    try ClusterError.naming(path) { () throws(FileError) in
+      do throws(SystemError) {
+        try file.system.forEachChunk { chunk in
+          do throws(ClusterError) { try decoder.read(chunk) } catch { refusal = error }
+          return refusal == nil
+        }
+      } catch {
+        throw FileError(system: error, .read, path: path)
       }
     }
-    self = try ClusterError.inBackup(path) { () throws(ClusterError) in try decoder.finish() }
+    self = try ClusterError.inBackup(path) { () throws(ClusterError) in
+      if let refusal { throw refusal }
+      return try decoder.finish()
+    }
   }
 
   /// Nil if the file is no snapshot out of a data directory.
   private init?(snapshotAt path: String) throws(ClusterError) {
+    // A snapshot is read by offsets, which a pipe does not have.
+    guard SystemFile.size(ofRegular: path) != nil else { return nil }
     let file = try ClusterError.naming(path) { () throws(FileError) in
       try PosixLogFile(reading: path)
     }

@@ -121,7 +121,9 @@ package struct RestoreChoice {
     _ state: SavedState, beside search: RestoreSearch
   ) throws(ClusterError) -> Backup {
     var backup: Backup
-    if state.member == nil {
+    if let piped = search.piped[state.path] {
+      backup = piped
+    } else if state.member == nil {
       backup = try Backup(from: state.path)
     } else {
       var members = [state]

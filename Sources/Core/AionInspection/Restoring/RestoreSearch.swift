@@ -1,5 +1,6 @@
 import AionCatalog
 import AionCluster
+import AionFiles
 import AionLog
 import AionModel
 
@@ -9,13 +10,16 @@ import AionModel
   import Foundation
 #endif
 
-/// Collects the saved states on this machine. It holds one whole state at a time, and blocks.
+/// Collects the saved states on this machine. It blocks, and holds one whole state at a time,
+/// besides those from pipes.
 struct RestoreSearch {
   enum Kind { case file, directory, folderOfBackups }
 
   private(set) var states: [SavedState] = []
   /// The named directories that are too corrupt to be read, each with the reason.
   private(set) var damaged: [(path: String, reason: String)] = []
+  /// The named backups that came through a pipe, by path. They cannot be read a second time.
+  private(set) var piped: [String: Backup] = [:]
   private var seen: Set<String> = []
   private let warn: (String) -> Void
   private let timeout: Duration
@@ -67,9 +71,14 @@ struct RestoreSearch {
     guard seen.insert(Self.canonical(path)).inserted else { return }
     if kind == .folderOfBackups { return try add(backupsIn: path) }
     do throws(ClusterError) {
-      var state =
-        kind == .file
-        ? SavedState(try Backup(from: path)) : SavedState(try RecoveryPlan(for: [path]).survivors)
+      var state: SavedState
+      if kind == .file {
+        let backup = try Backup(from: path)
+        if SystemFile.size(ofRegular: path) == nil { piped[path] = backup }
+        state = SavedState(backup)
+      } else {
+        state = SavedState(try RecoveryPlan(for: [path]).survivors)
+      }
       state.isNamed = true
       states.append(state)
     } catch {
