@@ -197,7 +197,8 @@ let development: [Target] = [
   .target(
     name: "CrashRig",
     dependencies: [
-      "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster", "AionOutput",
+      "ProgramRig", "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
+      "AionOutput",
     ], swiftSettings: driver),
   .executableTarget(
     name: "crash",
@@ -261,7 +262,8 @@ let examples: [Target] = [
   .executableTarget(
     name: "quickstart",
     dependencies: [
-      "AionModel", "AionLog", "AionCluster", "AionOutput", "CrashRig", "PostgresCapture",
+      "ProgramRig", "AionModel", "AionLog", "AionCluster", "AionOutput", "CrashRig",
+      "PostgresCapture",
       argumentParser,
     ], swiftSettings: driver),
   .executableTarget(

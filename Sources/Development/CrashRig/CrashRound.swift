@@ -1,5 +1,6 @@
 import AionCluster
 import Foundation
+import ProgramRig
 
 /// One round: a child process writes and is killed with SIGKILL. Then the parent opens the data
 /// directory and looks for every write that the child acknowledged.
@@ -57,12 +58,7 @@ public struct CrashRound: Sendable {
   }
 
   private func killChildInTheMiddle() throws -> [Acknowledgement] {
-    let child = Process()
-    let pipe = Pipe()
-    child.executableURL = URL(fileURLWithPath: executable)
-    child.arguments = childArguments
-    child.standardOutput = pipe
-    try child.run()
+    let (child, pipe) = try ProgramStart.run(executable, childArguments) { $0.pipeOutput() }
     try pipe.fileHandleForWriting.close()
     var received: [UInt8] = []
     var isKilled = false

@@ -30,16 +30,14 @@ package final class StoreCluster {
     func launch(_ node: NodeID) throws -> Running {
       let directory = "\(folder)/store-\(node)"
       try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
-      let (process, input) = (Process(), Pipe())
-      _ = fcntl(input.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
-      process.executableURL = URL(fileURLWithPath: program)
-      process.arguments = options(node) + ["--name", node.name, "--directory", directory]
-      process.standardInput = input
-      do { try process.run() } catch {
+      let arguments = options(node) + ["--name", node.name, "--directory", directory]
+      do {
+        let (process, input) = try ProgramStart.run(program, arguments) { $0.pipeInput() }
+        RigInterruption.kill(process)
+        return (process, input.fileHandleForWriting)
+      } catch {
         throw StoreFailure("\(program) cannot be started: \(error.localizedDescription)")
       }
-      RigInterruption.kill(process)
-      return (process, input.fileHandleForWriting)
     }
   }
 

@@ -1,3 +1,4 @@
+import ClusterRig
 import Foundation
 
 /// Programs that a benchmark runs, found by `PATH`.
@@ -6,15 +7,11 @@ enum ChildProcess {
     _ program: String, _ arguments: [String], variables: [String: String] = [:],
     output: Any = FileHandle.nullDevice
   ) throws -> Process {
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-    process.arguments = [program] + arguments
-    process.environment = ProcessInfo.processInfo.environment
-      .merging(["ETCDCTL_API": "3"]) { $1 }.merging(variables) { $1 }
-    process.standardError = FileHandle.nullDevice
-    process.standardOutput = output
-    try process.run()
-    return process
+    let environment = ["ETCDCTL_API": "3"].merging(variables) { $1 }
+    return try ProgramStart.run("/usr/bin/env", [program] + arguments, environment: environment) {
+      $0.standardError = FileHandle.nullDevice
+      $0.standardOutput = output
+    }.process
   }
 
   static func output(of program: String, _ arguments: [String]) throws -> String {

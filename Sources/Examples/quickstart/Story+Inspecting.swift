@@ -1,4 +1,5 @@
 import Foundation
+import ProgramRig
 
 extension Story {
   /// Runs `aionlog` on the files, and prints its output.
@@ -13,13 +14,8 @@ extension Story {
   private func runInspector(_ arguments: [String]) throws -> Int32 {
     let own = URL(fileURLWithPath: try Self.ownExecutable())
     let inspector = own.deletingLastPathComponent().appendingPathComponent("aionlog")
-    let process = Process()
-    let pipe = Pipe()
-    process.executableURL = inspector
-    process.arguments = arguments
-    process.standardOutput = pipe
     narrator.line("\n  $ aionlog \(arguments.joined(separator: " "))")
-    try process.run()
+    let (process, pipe) = try ProgramStart.run(inspector.path, arguments) { $0.pipeOutput() }
     let output = try pipe.fileHandleForReading.readToEnd() ?? Data()
     process.waitUntilExit()
     for line in String(decoding: output, as: UTF8.self).split(separator: "\n") {

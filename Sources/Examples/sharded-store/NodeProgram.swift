@@ -12,23 +12,24 @@ final class NodeProgram: StagedNode {
     var unread: [UInt8] = []
   }
 
-  private let process = Process()
-  private let input = Pipe()
+  private let process: Process
+  private let input: Pipe
   private let requests = Mutex(Requests())
 
   var hasEnded: Bool { !process.isRunning }
 
   init(_ program: String, _ settings: ShardHost.Configuration, api: Address?) throws {
-    let output = Pipe()
-    process.executableURL = URL(fileURLWithPath: program)
-    process.arguments = [
+    let arguments = [
       "--name", settings.node.name, "--directory", settings.directory,
       "--api", api?.description ?? "", "--ttl", "\(settings.timeToLive.components.seconds)",
     ]
-    process.standardInput = input
-    process.standardOutput = output
-    _ = fcntl(input.fileHandleForWriting.fileDescriptor, F_SETFD, FD_CLOEXEC)
-    do { try process.run() } catch {
+    let output: Pipe
+    do {
+      let started = try ProgramStart.run(program, arguments) { ($0.pipeInput(), $0.pipeOutput()) }
+      process = started.process
+      input = started.streams.0
+      output = started.streams.1
+    } catch {
       throw StoreFailure("\(program) cannot be started: \(error.localizedDescription)")
     }
     RigInterruption.kill(process)

@@ -5,15 +5,13 @@ import Foundation
 /// A child process that runs `two-nodes node`.
 final class NodeProcess {
   let node: NodeID
-  private let process = Process()
-  private let input = Pipe()
+  private let process: Process
+  private let input: Pipe
 
   init(_ node: NodeID, program: String, server: Address) throws {
     self.node = node
-    process.executableURL = URL(fileURLWithPath: program)
-    process.arguments = ["node", "--name", node.name, "--server", "\(server)"]
-    process.standardInput = input
-    try process.run()
+    let arguments = ["node", "--name", node.name, "--server", "\(server)"]
+    (process, input) = try ProgramStart.run(program, arguments) { $0.pipeInput() }
     RigInterruption.kill(process)
   }
 

@@ -70,6 +70,7 @@ enum Layers {
     Arrow(from: "AionInspection", to: "AionCluster"),
     Arrow(from: "AionPostgres", to: "AionRPC"),
     Arrow(from: "ClusterRig", to: "ProgramRig"),
+    Arrow(from: "CrashRig", to: "ProgramRig"),
     Arrow(from: "StoreRig", to: "ClusterRig"),
   ]
 

@@ -67,17 +67,12 @@ public struct DevelopmentCertificates: Sendable {
   }
 
   private func run(_ arguments: [String]) throws(RigFailure) -> Data {
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: program)
-    process.arguments = arguments
-    process.standardInput = FileHandle.nullDevice
     do {
-      let (told, complained) = try ProgramStart.alone {
-        let (told, complained) = (Pipe(), Pipe())
-        process.standardOutput = told
+      let (process, (told, complained)) = try ProgramStart.run(program, arguments) { process in
+        let complained = Pipe()
+        process.standardInput = FileHandle.nullDevice
         process.standardError = complained
-        try process.run()
-        return (told, complained)
+        return (process.pipeOutput(), complained)
       }
       // Both outputs fit into a pipe.
       let output = try told.fileHandleForReading.readToEnd() ?? Data()

@@ -65,21 +65,19 @@ final class RigNode: Sendable {
     }
     let log = try FileHandle(forWritingTo: URL(fileURLWithPath: logPath))
     try log.seekToEnd()
-    let child = Process()
-    child.executableURL = URL(fileURLWithPath: program)
     let own = [
       "--data", data, "--name", name, "--listen", "127.0.0.1:\(ports.own)", "--http",
       "127.0.0.1:\(ports.pages)",
     ]
-    child.arguments =
+    let words =
       subcommand + own + (ports.advertised == ports.own ? [] : ["--advertise", "\(address)"])
       + tlsArguments + (ports.api.map { ["--api", "127.0.0.1:\($0)"] } ?? []) + arguments
-    child.environment = ProcessInfo.processInfo.environment.merging(settings) { $1 }
-      .merging(system?.environment ?? [:]) { $1 }
-    child.standardError = log
-    child.standardOutput = log
-    child.standardInput = FileHandle.nullDevice
-    try ProgramStart.alone { try child.run() }
+    let environment = settings.merging(system?.environment ?? [:]) { $1 }
+    let (child, _) = try ProgramStart.run(program, words, environment: environment) { child in
+      child.standardError = log
+      child.standardOutput = log
+      child.standardInput = FileHandle.nullDevice
+    }
     process.withLock { $0 = child }
   }
 

@@ -75,11 +75,11 @@ struct HoldsBenchmark: AsyncParsableCommand {
   }
 
   private func takeover(by plane: RemoteControlPlane, in rig: ClusterRig) async throws -> Duration {
-    let holder = Process()
-    holder.executableURL = URL(filePath: ProgramPath.find("aionctl") ?? "aionctl")
-    holder.arguments =
+    let arguments =
       ["hold", "hold/job", "--ttl", "\(ttl)s"] + rig.clientOptions + ["--", "sleep", "3600"]
-    try holder.run()
+    let (holder, _) = try ProgramStart.run(ProgramPath.find("aionctl") ?? "aionctl", arguments) {
+      _ in
+    }
     while try await plane.get("job", from: owners) == nil {
       guard holder.isRunning else { throw RigFailure.refused("aionctl hold has ended") }
     }

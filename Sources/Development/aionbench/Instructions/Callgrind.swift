@@ -1,4 +1,5 @@
 import AionOutput
+import ClusterRig
 import Foundation
 
 /// Counts the instructions of a program with callgrind, a tool of valgrind.
@@ -13,18 +14,16 @@ struct Callgrind {
   /// - Returns: The instructions of the whole process, all threads together.
   func instructions(_ name: String, _ arguments: [String]) throws -> Int {
     let file = "\(folder)/\(name).callgrind"
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
     // Shown only after a failure: valgrind warns of each system call that is newer than itself.
     let messages = file + ".log"
     defer { try? FileManager.default.removeItem(atPath: messages) }
     // With fair scheduling, threads run in the order of their requests, so that runs are alike.
-    process.arguments =
+    let words =
       [
         "valgrind", "--quiet", "--tool=callgrind", "--fair-sched=try", "--log-file=\(messages)",
         "--callgrind-out-file=\(file)", OwnProgram.path,
       ] + arguments
-    try process.run()
+    let (process, _) = try ProgramStart.run("/usr/bin/env", words) { _ in }
     process.waitUntilExit()
     // The status of `env` for a program that it does not find.
     guard process.terminationStatus != 127 else {

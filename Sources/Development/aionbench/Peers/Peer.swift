@@ -1,3 +1,4 @@
+import ClusterRig
 import Foundation
 
 /// One side of the comparison: a program that takes the same arguments as `tools/lib/peers/main.c`.
@@ -45,12 +46,7 @@ struct Peer {
 
   /// Runs the program, and returns the numbers that it prints.
   private func run(_ words: String...) throws -> [Double] {
-    let process = Process()
-    process.executableURL = URL(fileURLWithPath: program)
-    process.arguments = arguments + words
-    let pipe = Pipe()
-    process.standardOutput = pipe
-    try process.run()
+    let (process, pipe) = try ProgramStart.run(program, arguments + words) { $0.pipeOutput() }
     let said = String(decoding: pipe.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
     process.waitUntilExit()
     guard process.terminationStatus == 0 else {
