@@ -1,27 +1,32 @@
-# Makes pages for man(1) of what the programs' --help says: one for each program and subcommand.
+# Makes pages for man(1) with swift-argument-parser's generator: one for each program and subcommand.
 
-# stage_manuals FOLDER PROGRAMS VERSION
+# stage_manuals FOLDER PROGRAMS
 stage_manuals() {
-  manual_folder=$1 manual_version=$3
-  mkdir -p "$1/man1" "$1/man8"
-  write_manual 8 "aionctl(1),aionlog(1)" "$2/aiond"
-  write_manual 1 "aiond(8),aionlog(1)" "$2/aionctl"
-  write_manual 1 "aiond(8),aionctl(1)" "$2/aionlog"
+  local scratch=$build_directory/generate-manual
+  # The generator's plugin would first build every program of this package.
+  quietly swift build --package-path "$build_directory/checkouts/swift-argument-parser" \
+    --scratch-path "$scratch" --product generate-manual ||
+    fail "the generator of man pages cannot be built (above)."
+  write_manuals "$scratch/debug/generate-manual" "$1" 8 "$2/aiond"
+  write_manuals "$scratch/debug/generate-manual" "$1" 1 "$2/aionctl"
+  write_manuals "$scratch/debug/generate-manual" "$1" 1 "$2/aionlog"
 }
 
-# write_manual SECTION RELATED PROGRAM [SUBCOMMAND…]
-write_manual() {
-  local section=$1 related=$2 page help subcommand subcommands
-  shift 2
-  page=$(basename "$1")
-  [[ $# -eq 1 ]] || page+=$(printf -- '-%s' "${@:2}")
-  help=$(COLUMNS=100000 "$@" --help)
-  subcommands=$(sed -n '/SUBCOMMANDS:$/,$ s/^  \([a-z][a-z-]*\).*/\1/p' <<<"$help")
-  for subcommand in $subcommands; do
-    write_manual "$section" "$page($section)" "$@" "$subcommand"
-    related+=",$page-$subcommand($section)"
+# write_manuals GENERATOR FOLDER SECTION PROGRAM
+write_manuals() {
+  local generator=$1 folder=$2/man$3 section=$3 program=$4 ascii page name
+  mkdir -p "$folder"
+  # The generator drops all that is not ASCII, such as the ellipsis in "--config …".
+  ascii=$(mktemp -p "$build_directory")
+  printf '#!/usr/bin/env bash\n%q "$@" | LC_ALL=C.UTF-8 iconv -t ASCII//TRANSLIT\n' "$program" >"$ascii"
+  chmod +x "$ascii"
+  TZ=UTC LC_ALL=C "$generator" "$ascii" --multi-page --section "$section" --output-directory "$folder" \
+    --date "$(date -u -d "@$SOURCE_DATE_EPOCH" +%F)"
+  rm "$ascii"
+  for page in "$folder"/*."$section"; do
+    gzip -9n "$page"
+    # The page is aiond.restore, and `man aiond restore` looks for aiond-restore.
+    name=$(basename "$page" ".$section")
+    [[ $name != *.* ]] || ln -s "$name.$section.gz" "$folder/${name//./-}.$section.gz"
   done
-  awk -f "$package_files/manual.awk" -v page="$page" -v section="$section" \
-    -v version="$manual_version" -v related="$related" <<<"$help" |
-    gzip -9n >"$manual_folder/man$section/$page.$section.gz"
 }
