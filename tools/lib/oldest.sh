@@ -7,6 +7,7 @@ oldest_clone=$build_directory/oldest/aion-cluster
 # in_oldest COMMAND…: runs it in the clone, which has the same path there. The mounts end with it.
 in_oldest() {
   mkdir -p "$oldest_root$oldest_clone"
+  # shellcheck disable=SC2016 # The inner shell expands them.
   unshare --mount bash -ec '
     for folder in /proc /dev "$2"; do mount --rbind "$folder" "$1$folder"; done
     exec chroot "$1" env --chdir="$2" --unset=TMPDIR PATH=/usr/sbin:/usr/bin HOME=/root LC_ALL=C.UTF-8 "${@:3}"
@@ -36,6 +37,7 @@ try_oldest() {
   [[ $found == "Swift version $wanted"* ]] ||
     fail "Debian $oldest_suite has $found; set AION_OLDEST_SUITE to a suite with Swift $wanted."
   in_oldest tools/quickstart
+  # shellcheck disable=SC2016 # The inner shell expands it.
   in_oldest AION_ONLY="$(public_modules HEAD | tr ' ' ,)" bash -eo pipefail -c 'package_root=$PWD
     source tools/lib/say.sh; source tools/lib/build.sh
     configuration=debug build "the libraries"'

@@ -46,8 +46,7 @@ boot_debian() {
 }
 
 find_init() {
-  local children
-  read -r debian_init children <"/proc/$debian_parent/task/$debian_parent/children" || true
+  read -r debian_init _ <"/proc/$debian_parent/task/$debian_parent/children" || true
   [[ -n $debian_init ]]
 }
 

@@ -5,7 +5,7 @@ programs=(aiond aionctl aionlog)
 
 # link_programs FOLDER: puts aiond there, and the other programs as links to it.
 link_programs() {
-  local folder=$1 objects=$build_directory/package/objects program
+  local folder=$1 objects=$build_directory/package/objects program options
   mkdir -p "$folder"
   for program in "${programs[@]}"; do
     local list=$build_directory/release/$program.product/Objects.LinkFileList
@@ -13,10 +13,11 @@ link_programs() {
     own_objects "$program" <"$list"
   done | sort -u >"$objects"
   clang -O2 -c "$package_root/tools/lib/package/programs.c" -o "$objects.main.o"
+  read -ra options <<<"$(linker_options)"
   # FoundationEssentials says what it needs itself only to code that is compiled for a static runtime.
   quietly swiftc -static-stdlib -emit-executable -o "$folder/aiond" "@$objects" "$objects.main.o" \
     -lFoundationEssentials -l_FoundationCShims -l_FoundationCollections -lstdc++ \
-    -use-ld=lld $(linker_options) || fail "the programs cannot be linked (above)."
+    -use-ld=lld "${options[@]}" || fail "the programs cannot be linked (above)."
   # The unwinding tables serve exceptions too.
   strip --strip-all --remove-section=.eh_frame "$folder/aiond"
   for program in "${programs[@]:1}"; do ln -s aiond "$folder/$program"; done

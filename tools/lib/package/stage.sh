@@ -35,8 +35,8 @@ stage_documents() {
   cp "$package_files/debian/copyright" "$folder"
   for licence in "$build_directory"/checkouts/*/{LICENSE,NOTICE}*; do
     [[ -f $licence ]] || continue
-    name=$(basename "$(dirname "$licence")")
-    gzip -9n <"$licence" >"$folder/licences/$name-$(basename "$licence").gz"
+    name=$(basename "$(dirname "$licence")")-$(basename "$licence")
+    gzip -9n <"$licence" >"$folder/licences/$name.gz"
   done
   local toolchain
   toolchain=$(dirname "$(dirname "$(readlink -f "$(command -v swift)")")")

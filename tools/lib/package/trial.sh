@@ -42,6 +42,7 @@ expect() {
 install_package() {
   in_debian apt-get install --yes --no-install-recommends /package.deb
   # The bound notices a large library that is linked by accident, such as Foundation's ICU data.
+  # shellcheck disable=SC2016 # A field of dpkg-query.
   [[ $(in_debian dpkg-query -W -f='${Installed-Size}' aiond) -le $((50 * 1024)) ]]
   [[ $(in_debian systemctl is-active aiond) == inactive ]]
   [[ $(in_debian stat -c '%U %a' /var/lib/aiond) == "aiond 700" ]]
@@ -59,6 +60,7 @@ bootstrap_first() {
   in_debian systemctl start aiond || true
   within 30 "it has refused the empty directory" in_debian systemctl is-failed aiond
   [[ $(in_debian systemctl show aiond --property ExecMainStatus --value) == 78 ]]
+  # shellcheck disable=SC2016 # Markdown's backticks.
   step=$(sed -n 's/^[0-9]\. .*`sudo -u aiond \(aiond bootstrap [^`]*\)`.*/\1/p' \
     "$package_root/Docs/Operating/Install.md")
   in_debian sh -ec "runuser -u aiond -- ${step:?}"
