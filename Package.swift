@@ -75,7 +75,9 @@ let core: [Target] = [
     name: "AionNode", dependencies: ["AionModel", "AionWire", "AionRaft", "AionCatalog", "AionLog"]),
   .target(
     name: "AionFiles",
-    dependencies: [.target(name: "CLinuxFiles", condition: .when(platforms: [.linux]))]),
+    dependencies: [
+      "AionModel", "AionText", .target(name: "CLinuxFiles", condition: .when(platforms: [.linux])),
+    ]),
   .target(
     name: "AionCluster",
     dependencies: [
@@ -99,14 +101,16 @@ let service: [Target] = [
       "AionPlacement", "AionErrors", "AionFiles", "AionMetadata", nioCore, nioPosix, nioSSL, asn1,
       lifecycle,
     ]),
-  .target(name: "AionPasswords", dependencies: ["AionModel", crypto, cryptoExtras]),
+  .target(
+    name: "AionPasswords", dependencies: ["AionMetadata", "AionModel", crypto, cryptoExtras]),
   .target(
     name: "AionSQL",
     dependencies: ["AionModel", "AionText", "AionCatalog", "AionMetadata", "CSQLite"]),
   .target(
     name: "AionPostgres",
     dependencies: [
-      "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", "AionPasswords", nioCore,
+      "AionMetadata", "AionModel", "AionText", "AionCatalog", "AionRPC", "AionSQL", "AionPasswords",
+      nioCore,
       nioPosix, nioSSL, crypto, asn1, "AionFiles",
     ]),
   .target(
@@ -137,7 +141,8 @@ let programs: [Target] = [
   .executableTarget(
     name: "aiond",
     dependencies: [
-      "AionModel", "AionText", "AionPlacement", "AionLog", "AionCluster", "AionRPC", "AionPostgres",
+      "AionFiles", "AionModel", "AionText", "AionPlacement", "AionLog", "AionCluster", "AionRPC",
+      "AionPostgres",
       "AionConfiguration", "AionOutput", "AionServer", "CJemalloc", argumentParser, logging,
       "AionCatalog", "AionRaft", "AionInspection", signals,
     ]),
@@ -192,7 +197,8 @@ let development: [Target] = [
   .target(
     name: "CrashRig",
     dependencies: [
-      "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster", "AionOutput",
+      "ProgramRig", "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster",
+      "AionOutput",
     ], swiftSettings: driver),
   .executableTarget(
     name: "crash",
@@ -248,7 +254,7 @@ let examples: [Target] = [
   .executableTarget(
     name: "sharded-store",
     dependencies: [
-      "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreRig", "StoreEngine",
+      "AionFiles", "AionRPC", "AionServer", "AionOutput", "ClusterRig", "StoreRig", "StoreEngine",
       "StoreService", "AionEngineChecks", "AionText", "aiond", argumentParser, signals,
     ], swiftSettings: driver),
   .target(
@@ -256,7 +262,8 @@ let examples: [Target] = [
   .executableTarget(
     name: "quickstart",
     dependencies: [
-      "AionModel", "AionLog", "AionCluster", "AionOutput", "CrashRig", "PostgresCapture",
+      "ProgramRig", "AionModel", "AionLog", "AionCluster", "AionOutput", "CrashRig",
+      "PostgresCapture",
       argumentParser,
     ], swiftSettings: driver),
   .executableTarget(
@@ -275,7 +282,7 @@ let tests: [Target] = [
   .target(name: "ErrorSamples", dependencies: ["AionModel"], swiftSettings: driver),
   .testTarget(name: "AionModelTests", dependencies: ["AionModel", "ErrorSamples"]),
   .testTarget(name: "AionWireTests", dependencies: ["AionWire"]),
-  .testTarget(name: "AionFilesTests", dependencies: ["AionFiles"]),
+  .testTarget(name: "AionFilesTests", dependencies: ["AionModel", "AionText", "AionFiles"]),
   .testTarget(name: "AionTextTests", dependencies: ["AionModel", "AionText"]),
   .testTarget(
     name: "AionRaftTests",
@@ -354,7 +361,9 @@ let tests: [Target] = [
   .testTarget(
     name: "AionPostgresTests",
     dependencies: [
-      "AionModel", "AionCatalog", "AionRPC", "AionPostgres", "ClusterRig", "AionSQL",
+      "AionFiles", "AionText", "AionMetadata", "AionModel", "AionCatalog", "AionRPC",
+      "AionPostgres",
+      "ClusterRig", "AionSQL",
       "AionPasswords",
       "aiond", "aionctl", nioCore, nioPosix, nioEmbedded, crypto,
     ]),

@@ -1,5 +1,6 @@
 import AionCluster
 import AionConfiguration
+import AionFiles
 import AionModel
 import AionPlacement
 import AionPostgres
@@ -193,6 +194,9 @@ private struct DaemonAccess {
     }
     var found: [AccessToken] = []
     for line in lines where !line.isRemark {
+      if let mistake = AccessToken.mistake(inPrefixesOf: line) {
+        throw .configuration("tokens: line \(line.number) of \(tokenFile): \(mistake)")
+      }
       guard let token = AccessToken(line) else {
         throw .configuration(
           "tokens: line \(line.number) of \(tokenFile) is not \(AccessToken.form(of: line))")

@@ -134,15 +134,15 @@ extension Form<[UInt8]> {
   .titled("Bytes", #"Bytes as UTF-8, in which \xNN stands for any byte, and \\ for a backslash."#)
 
   static let base64 = string("base64 with padding", pattern: "^[A-Za-z0-9+/]*={0,2}$", sample: []) {
-    [UInt8](base64: $0)
+    Base64.decode($0)
   } write: {
-    $0.base64
+    Base64.encode($0)
   }
 
   static let hexadecimal = string(
     "pairs of hexadecimal digits", pattern: "^([0-9a-fA-F]{2})*$", sample: []
   ) {
-    [UInt8](hexadecimal: $0)
+    [UInt8](hexadecimal: $0.utf8)
   } write: {
     $0.hexadecimal
   }
@@ -175,37 +175,16 @@ extension FixedWidthInteger {
   }
 }
 
-extension [UInt8] {
-  init?(hexadecimal text: String) {
-    let digits = text.utf8.compactMap {
-      $0 < 0x80 ? Character(Unicode.Scalar($0)).hexDigitValue : nil
-    }
-    guard digits.count == text.utf8.count, digits.count.isMultiple(of: 2) else { return nil }
-    self = stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
-  }
-}
-
 extension WallTime {
-  /// The inverse of `description`, which ascends with the time. It drops what is below a
-  /// millisecond.
+  /// The inverse of `description`, from 1970 on. It drops what is below a millisecond.
   fileprivate init?(iso text: String) {
     guard let zone = ["Z", "+00:00"].first(where: text.hasSuffix) else { return nil }
     let parts = text.dropLast(zone.count).split(separator: ".", omittingEmptySubsequences: false)
     let fraction = parts.count == 1 ? "0" : parts[1]
     guard parts.count <= 2, UInt64(digits: fraction) != nil else { return nil }
     let wanted = "\(parts[0]).\((fraction + "00").prefix(3))Z"
-    // Searching over `description` needs no second calendar, which could disagree with the first.
-    var (low, high) = (Int64(0), Int64.max / 1_000_000)
-    while low < high {
-      let middle = (low + high) / 2
-      if "\(WallTime(nanosecondsSince1970: middle * 1_000_000))" < wanted {
-        low = middle + 1
-      } else {
-        high = middle
-      }
-    }
-    self.init(nanosecondsSince1970: low * 1_000_000)
-    guard description == wanted else { return nil }
+    self.init(written: wanted)
+    guard self >= .epoch, description == wanted else { return nil }
   }
 }
 
