@@ -59,7 +59,7 @@ struct CompactionTests {
     disk.faults.capacity = .mebibytes(1_024)
     let plane = try await DurableControlPlane.open(on: disk, configuration: configuration)
     var random = SplitMix64(seed: 1)
-    let value = (0..<32_768).flatMap { _ in withUnsafeBytes(of: random.next(), Array.init) }
+    let value = (0..<32_768).flatMap { _ in withUnsafeBytes(of: random.next()) { Array($0) } }
     for key in 0..<12 as Range<UInt8> { try await plane.putMetadata([key], value: value) }
     try await plane.compact()
     try await plane.propose(CommandBatch((0..<12).map { .deleteMetadata([$0]) }))

@@ -10,7 +10,7 @@ struct SmallDiskTests {
 
   init() {
     var random = SplitMix64(seed: 1)
-    value = (0..<32_768).flatMap { _ in withUnsafeBytes(of: random.next(), Array.init) }
+    value = (0..<32_768).flatMap { _ in withUnsafeBytes(of: random.next()) { Array($0) } }
   }
 
   private func write(mebibytes: Int, to plane: DurableControlPlane) async throws {

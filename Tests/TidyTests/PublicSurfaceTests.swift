@@ -11,8 +11,13 @@ struct PublicSurfaceTests {
     let pages =
       (["README.md"] + repository.files(under: "Docs") + repository.files(under: "Sources"))
       .filter { $0.hasSuffix(".md") && !$0.hasPrefix("Docs/Internals/") }
-    let libraries = try Repository.swiftFiles.get().filter { $0.target?.hasPrefix("Aion") == true }
-    let surface = PublicSurface(of: libraries, pages: try pages.map(repository.text))
+    let libraries = try Repository.swiftFiles.get().filter {
+      $0.target?.hasPrefix("Aion") == true && !$0.path.hasPrefix("Sources/Development/")
+    }
+    // The store is an example in the manual, and is built outside of the package.
+    let store = try Repository.swiftFiles.get().filter { $0.target == "StoreService" }
+      .map { (["```"] + $0.code).joined(separator: "\n") }
+    let surface = PublicSurface(of: libraries, pages: try pages.map(repository.text) + store)
     #expect(surface.unexplained == [], "make them package, or show them in the manual")
     #expect(surface.count <= 2_900)
     if ProcessInfo.processInfo.environment["AION_REWRITE"] != nil {

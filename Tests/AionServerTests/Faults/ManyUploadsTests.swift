@@ -21,7 +21,7 @@ struct ManyUploadsTests {
     frames.add(Frame(.request, exchange: 1, payload: body))
     let headers = ["content-type": "application/json", "content-length": "\(body.count)"]
     func withLength(_ message: [UInt8]) -> [UInt8] {
-      withUnsafeBytes(of: UInt32(message.count + 4).bigEndian, Array.init) + message
+      withUnsafeBytes(of: UInt32(message.count + 4).bigEndian) { Array($0) } + message
     }
     let login = withLength([0, 3, 0, 0] + Array("user\0aion\0database\0aion\0\0".utf8))
     let bytes =

@@ -19,7 +19,7 @@ extension Databases {
 
         Nodes find their rows by the database's id. So the database keeps its old id unless \
         another database may have had it. In the cluster that the backup is of, it always keeps \
-        the id once it was dropped there. Keeping the id needs feature level 1 (aionctl upgrade).
+        the id once it was dropped there.
 
           aionctl databases restore shop --from catalog.aion --dry-run
           aionctl databases restore shop --from catalog.aion --as shop-of-monday

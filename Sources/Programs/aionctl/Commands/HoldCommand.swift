@@ -29,7 +29,7 @@ struct HoldCommand: AsyncParsableCommand {
       later holder.
 
       Exit codes: that of the command, or 128 plus its signal; 75 the hold was lost; 126 and 127 \
-      the command cannot be run, or found. Needs feature level 5.
+      the command cannot be run, or found.
       """,
     aliases: ["lock"])
 

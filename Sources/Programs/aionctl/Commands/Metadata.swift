@@ -10,9 +10,7 @@ struct Metadata: AsyncParsableCommand {
     abstract: "Show and change the keys and values that the engine keeps in the catalog.",
     discussion: """
       In a key, write a backslash as \\\\ and any byte as \\xNN. INDEX is the log index of an \
-      entry's last change. Metadata needs feature level 2; --if, --if-prefix and delete --prefix \
-      need level 5; --if-range, a condition on a count, and a new room need level 6 (see aionctl \
-      upgrade).
+      entry's last change.
       """,
     subcommands: [
       List.self, Count.self, Get.self, Put.self, Delete.self, Watch.self, Export.self, Import.self,

@@ -41,8 +41,8 @@ struct Roles: AsyncParsableCommand {
       commandName: "drop",
       abstract: "Drop a role.",
       discussion: """
-        Asks first if the command was typed at a terminal. From feature level 2 on, a role that \
-        owns a database is not dropped.
+        Asks first if the command was typed at a terminal. A role that owns \
+        a database is not dropped.
         """)
 
     @Argument(help: "Its name.") var name: String

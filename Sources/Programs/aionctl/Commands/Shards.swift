@@ -160,7 +160,7 @@ extension Shards {
       commandName: "remove",
       abstract: "Remove a shard from the catalog.",
       discussion: """
-        The nodes keep the data of their replicas. Needs feature level 1 (see aionctl upgrade).
+        The nodes keep the data of their replicas.
         """)
 
     @Argument(help: ShardName.help) var shard: ShardName

@@ -10,8 +10,7 @@ struct Tables: AsyncParsableCommand {
     abstract: "Show and change tables.",
     discussion: """
       A table is written as database.name (in the schema public), database.schema.name, or \
-      database/id. Put a part with a dot into double quotes. Tables need feature level 2 (see \
-      aionctl upgrade).
+      database/id. Put a part with a dot into double quotes.
       """,
     subcommands: [
       List.self, Show.self, Create.self, Adopt.self, Rename.self, Definition.self, Alter.self,

@@ -234,7 +234,7 @@ extension Form<HeldCopy> {
     copy.isLost = try fields.take("isLost", .flag) ?? false
     copy.duty = try fields.take(
       "duty", .choice([ShardAssignment.Duty.lead, .feed, .follow]),
-      "That the engine has in force; from feature level 4 on.")
+      "That the engine has in force.")
     if copy.isLost { copy.position = .zero }
     return copy
   }
@@ -321,7 +321,7 @@ extension Form<HostAnswer> {
       $0.probed
     }
     Property("awaitsConfirmation", .flag) { $0.awaitsConfirmation }
-    Property(maybe: "mark", .mark, "For the inventory; from feature level 3 on.") { $0.mark }
+    Property(maybe: "mark", .mark, "For the inventory.") { $0.mark }
     Property("wantsSizes", .flag, "Send the sizes of all shards that the node leads.") {
       $0.wantsSizes
     }
