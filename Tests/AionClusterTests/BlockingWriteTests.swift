@@ -44,7 +44,7 @@ struct BlockingWriteTests {
       #expect(outcome == (await awaiting.outcome(of: batch)), "\(batch)")
     }
     #expect(outcomes[0].contains { (try? $0.get()) == nil })
-    #expect(blocking.snapshot().featureLevel == 1)
+    #expect(blocking.snapshot().featureLevel == .newest)
     #expect(blocking.snapshot().digest == awaiting.snapshot().digest)
     await blocking.close()
     await awaiting.close()
@@ -60,7 +60,7 @@ struct BlockingWriteTests {
     }
     let indices = try outcomes[0].map { try $0.get().index }
     #expect(zip(indices, indices.dropFirst()).allSatisfy { $0.next == $1 })
-    #expect(plane.status().syncedBatches == before + 200)
+    #expect(plane.status().syncedBatches == before + 201, "one more raises the feature level")
     await plane.close()
     let again = try await folder.open(.small)
     #expect(again.snapshot().role(named: "role-7")?.connectionLimit == 200)

@@ -31,7 +31,7 @@ struct CompactionTests {
   @Test(
     "One compact() removes damage, whether or not an opening has seen it",
     arguments: [
-      "log/00000000000000000001.log", "snapshots/00000000000000000009.snap", "spare.snap", "group",
+      "log/00000000000000000001.log", "snapshots/00000000000000000010.snap", "spare.snap", "group",
     ], [false, true])
   func heals(file: String, isReopened: Bool) async throws {
     let folder = try DataFolder()
@@ -164,7 +164,8 @@ struct CompactionTests {
     }
     var first = plane.changes(from: 1).makeAsyncIterator()
     var last: LogIndex = 0
-    for _ in 0..<4 { last = try #require(try await first.next()).index }
+    // The first change raises the feature level.
+    for _ in 0..<5 { last = try #require(try await first.next()).index }
     await plane.close()
     let again = try await folder.open()
     var second = again.changes(from: last.next).makeAsyncIterator()

@@ -32,7 +32,8 @@ struct CrashTestTests {
 
   @Test("One batch passes in three runs: it is lost, kept, and acknowledged")
   func oneBatch() async throws {
-    #expect(try await run(CrashTest(), [CommandBatch(commands)]) == 3)
+    let batch = CommandBatch([.raiseFeatureLevel(to: .newest)] + commands)
+    #expect(try await run(CrashTest(), [batch]) == 3)
   }
 
   @Test("The runs that it skips show a program nothing else")

@@ -9,10 +9,12 @@ struct DirectoryReaderTests {
   private let reader: DirectoryReader
   private let first: ClusterSnapshot
 
-  /// The entries 2 and 4 create a database. The entry 3 is refused.
+  /// The entries 2 and 4 create a database. The entry 3 is refused. No entry raises the level.
   init() async throws {
     folder = try DataFolder()
-    plane = try await folder.open(.init(segmentSize: ByteCount(300), preallocation: .zero))
+    var configuration = DurableConfiguration(segmentSize: ByteCount(300), preallocation: .zero)
+    configuration.maximumFeatureLevel = .first
+    plane = try await folder.open(configuration)
     _ = try await plane.createDatabase(.init(name: "a", owner: "anna"))
     first = plane.snapshot()
     for name in ["a", "b"] { _ = try? await plane.createDatabase(.init(name: name, owner: "anna")) }

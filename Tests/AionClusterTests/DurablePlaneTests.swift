@@ -45,7 +45,7 @@ struct DurablePlaneTests {
   func indices() async throws {
     let folder = try DataFolder()
     let plane = try await folder.open()
-    let before = plane.snapshot().applied
+    let before = try await plane.propose(.raiseFeatureLevel(to: .newest)).index
     let applied = try await plane.propose(
       CommandBatch(.upsertNode(NodeDescriptor(id: "a", rpcEndpoint: "a:1"))))
     #expect(applied.index == before.next)

@@ -113,7 +113,7 @@ struct SpareSnapshotTests {
     let plane = try await folder.open()
     #expect(try await plane.changePage(from: 1).changes.first?.index == 2)
     await plane.close()
-    #expect(try DirectoryReader(at: folder.path).state(at: 2).roles().count == 1)
+    #expect(try DirectoryReader(at: folder.path).state(at: 3).roles().count == 1)
   }
 
   @Test("Damage after the spare snapshot is refused, also if `reach` still says closed")

@@ -161,10 +161,11 @@ struct AdmissionTests {
     }
   }
 
-  @Test("A cluster that had hosts before feature level 4 keeps the family that its id gives")
+  @Test("A cluster whose hosts came before its founding number keeps the family of its id")
   func upgradedFamily() throws {
-    let cluster = try HostedCluster(level: 3)
-    try cluster.apply(.raiseFeatureLevel(to: .newest))
+    let cluster = try HostedCluster(founding: nil)
+    cluster.founding = 1 << 40
+    cluster.changeLeader()
     try cluster.start("e")
     try cluster.pass(.seconds(2))
     #expect(cluster.state.lastTimeline?.family == 1)

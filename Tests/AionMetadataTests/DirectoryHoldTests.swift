@@ -22,7 +22,7 @@ final class DirectoryHoldTests: Sendable {
     await #expect(throws: ClusterError.closed) {
       try await plane.whileHolding("job", in: self.owners, ttl: ttl) { _ in
         await plane.close()
-        try await keepLooking(for: "the cancellation") { Task.isCancelled }
+        while !Task.isCancelled { await Task.yield() }
         try await Task { try await body() }.value
       }
     }

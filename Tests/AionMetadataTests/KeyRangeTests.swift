@@ -110,13 +110,8 @@ struct KeyRangeTests {
     #expect(try words(await plane.atomically { try await $0.list(readable, limit: 1) }) == "b=2")
   }
 
-  @Test("Only the new reads raise an embedded control plane to level 6")
-  func levels() async throws {
-    let plane = InMemoryControlPlane()
-    try await plane.atomically { try $0.put(await $0.list(numbers).count, at: "a", in: numbers) }
-    #expect(plane.snapshot().featureLevel == 5)
-    try await plane.atomically { try $0.put(await $0.count(numbers), at: "a", in: numbers) }
-    #expect(plane.snapshot().featureLevel == 6)
+  @Test("A transaction can set the room")
+  func room() async throws {
     try await InMemoryControlPlane().atomically { edit in
       try edit.apply(.setMetadataRoom(.gibibytes(1)))
       #expect(try await edit.get("a", from: numbers) == nil)

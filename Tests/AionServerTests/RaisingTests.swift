@@ -31,8 +31,8 @@ struct RaisingTests {
     let members = try LoopbackMembers()
     defer { members.remove() }
     let file = Checkout.file("fixtures/releases/\(backup)").path
-    try await DurableControlPlane.restore(file, into: "\(members.folder)/a")
-    let server = try await members.start("a", at: try members.addresses()[0]) {
+    try await DurableControlPlane.restore(file, into: "\(members.folder)/local")
+    let server = try await members.start("local", at: try members.addresses()[0]) {
       $0.upgrade = upgrade
     }
     try await server.untilReady()

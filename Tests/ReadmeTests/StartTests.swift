@@ -51,7 +51,7 @@ struct StartTests {
   func oneWrite() async throws {
     let (folder, page) = (try Folder(), "Docs/Start/HowTheStoreWorks.md")
     defer { folder.remove() }
-    #expect(try await writeShard(directory: folder["data"]) == 2)
+    #expect(try await writeShard(directory: folder["data"]) == 3)
     for heading in ["The entry", "The bytes", "Replay"] {
       try await PageSession(of: page, under: heading).check(in: folder)
     }

@@ -83,6 +83,7 @@ struct CopyCommandTests {
     var digest = cache.snapshot.digest
     try CommandGenerator.hostedRun(seed: seed, level: 3) {
       cache = ClusterState($0)
+      digest = $0.digest
     } apply: { batch, outcome, state in
       guard exchange(&digest, with: state.digest) != state.digest, case .success = outcome else {
         return

@@ -76,13 +76,13 @@ struct FeatureLevelTests {
     #expect(throws: WireError.self) { try decoder.read(writer.bytes) }
   }
 
-  @Test("In memory the first command that needs a level raises it")
+  @Test("In memory the state begins at the newest level, without an entry")
   func raisedInMemory() async throws {
     let log = InMemoryLog()
     _ = try log.propose(CommandBatch(.upsertShard(Self.shard)))
     _ = try log.propose(CommandBatch(.removeShard(Self.key)))
-    #expect(log.snapshot().featureLevel == 1 && log.snapshot().shardCount == 0)
-    #expect(log.snapshot().applied == 3)
+    #expect(log.snapshot().featureLevel == .newest)
+    #expect(log.snapshot().applied == 2)
   }
 
   @Test("Each level says what it brings")

@@ -41,12 +41,11 @@ struct MetadataRoomTests {
     #expect(throws: full(200, 199)) { try DatabaseRestoration(of: name, from: backup, into: state) }
   }
 
-  @Test("A backup has it, and a client of level 5 gets the state without it", arguments: [0, 999])
+  @Test("A backup has it", arguments: [0, 999])
   mutating func encoding(room: Int) throws {
     try machine.apply(.deleteMetadata([1], in: 2), .setMetadataRoom(ByteCount(room)))
     let bytes = CatalogBackup(machine.snapshot, savedAt: nil, cluster: nil).encoded()
     #expect(try CatalogBackup(decoding: bytes).snapshot.metadataRoom == ByteCount(room))
-    #expect(machine.snapshot.readable(at: 5).metadataRoom == Limits.metadataLength)
   }
 }
 

@@ -41,7 +41,7 @@ struct ChangeTests {
     idle.stamp = SessionStamp(session: 1, sequence: 2, answeredBelow: 1)
     for _ in 0..<3 { #expect(try !log.propose(idle).hasChanges) }
     #expect(try log.changes(from: 1).map(\.index) == [1, 2, 5])
-    var follower = ClusterState()
+    var follower = ClusterState(InMemoryLog().snapshot())
     for change in try log.changes(from: 1) {
       let isAlike = follower.apply(change)
       #expect(isAlike)

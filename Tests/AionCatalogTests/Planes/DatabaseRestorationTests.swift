@@ -42,8 +42,7 @@ struct DatabaseRestorationTests {
     let shards = log.snapshot().shards(in: 2)
     #expect(shards.map(\.key) == backup.snapshot.shards(in: 2).map(\.key))
     #expect(shards.allSatisfy { $0.placements.map(\.node) == ["a", "b", "c"] })
-    // An entry before it raises the feature level.
-    #expect(log.snapshot().applied.rawValue == entries.rawValue + 2)
+    #expect(log.snapshot().applied == entries.next)
     let next = try log.propose(CommandBatch(.createDatabase("next")))
     #expect(next.outcomes == [.created(try #require(log.snapshot().database(4)))])
   }
@@ -64,13 +63,12 @@ struct DatabaseRestorationTests {
     #expect(fresh.snapshot().shards(in: 2).isEmpty)
   }
 
-  @Test("With a new id it comes back into a group that has members of the first release")
-  func withoutFeatureLevel() async throws {
+  @Test("It can come back with a new id")
+  func withNewID() async throws {
     let backup = try await backup()
     _ = try log.propose(CommandBatch(.dropDatabase(2)))
     let plan = try await plane.restoreDatabase("shop", from: backup, options(takesNewID: true))
     #expect(plan.database.id == 4 && log.snapshot().shards(in: 4).count == 2)
-    #expect(log.snapshot().featureLevel == .first)
   }
 
   @Test("A node that is removed between the look and the change gets no replica")

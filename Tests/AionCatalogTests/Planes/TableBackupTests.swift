@@ -76,7 +76,9 @@ struct TableBackupTests {
       #expect(batch.encoded().count <= Limits.commandBatchLength.bytes)
       try machine.apply(batch)
       #expect(machine.snapshot.database(3)?.allowsConnections == (place == 2))
-      #expect(machine.snapshot.readable(at: 1).shards(in: 3).map(\.key.table.relation) == [8, 9])
+      let state = machine.snapshot
+      let withoutRanges = state.shards(in: 3).map(\.key.table).filter { !state.hasRanges($0) }
+      #expect(withoutRanges.map(\.relation) == [8, 9])
     }
     let isSame = Contents(3, of: machine.snapshot) == Contents(2, of: backup.snapshot)
     #expect(isSame)

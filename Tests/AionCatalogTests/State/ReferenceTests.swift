@@ -66,6 +66,8 @@ struct ReferenceTests {
   @Test("Random runs carry out every command, and meet every refusal of the class ZA")
   func coverage() throws {
     var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
+    // No random run fills the room for kept keys. `HiddenKeyTests` does.
+    missing.remove(Refusals.tooManyKeptKeys.sqlState)
     var steps: Set<String> = []
     missing.formUnion(TableRouting.allCases.map(\.description))
     for seed in 0..<24 as Range<UInt64> {

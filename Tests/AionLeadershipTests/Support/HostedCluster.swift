@@ -46,7 +46,7 @@ final class HostedCluster {
   private var open: [NodeID: Set<UInt64>] = [:]
   private var refusal: ClusterError?
   private var id = ClusterID(1)
-  private let founding: UInt64?
+  var founding: UInt64?
   private var absences = Absences(longestLook: .seconds(1))
   private var term: UInt64 = 0
 
@@ -54,7 +54,7 @@ final class HostedCluster {
 
   /// The hosts a to d with a time to live of 4 s, and shards on the first three.
   init(
-    shards: UInt32 = 1, _ kind: LeadershipKind = .granted, level: FeatureLevel = .newest,
+    shards: UInt32 = 1, _ kind: LeadershipKind = .granted,
     hasSharedStorage: Bool = false, founding: UInt64? = 1 << 40,
     _ configure: (inout MaintenanceRules) -> Void = { _ in }
   ) throws {
@@ -66,7 +66,7 @@ final class HostedCluster {
     self.hasSharedStorage = hasSharedStorage
     plane = InstantLeader(rules, on: InMemoryControlPlane().log)
     changeLeader()
-    try apply(.raiseFeatureLevel(to: level), .bootstrapDefault(owner: "ada"))
+    try apply(.raiseFeatureLevel(to: .newest), .bootstrapDefault(owner: "ada"))
     for node in ["a", "b", "c", "d"] as [NodeID] { try start(node) }
     try pass(.seconds(1))
     let roles: [(NodeID, ReplicaRole)] = [("a", .leader), ("b", .follower), ("c", .follower)]

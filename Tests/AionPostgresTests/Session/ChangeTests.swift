@@ -161,7 +161,7 @@ struct ChangeTests {
     let error = #expect(throws: PostgresError.self) { try commands("DROP ROLE Anna", by: root) }
     #expect(error?.sqlState == "2BP01" && error?.detail == "owner of database shop")
     try source.apply(CommandBatch(try commands("ALTER DATABASE shop OWNER TO root", by: root)))
-    #expect(try commands("DROP ROLE anna", by: root) == [.dropRole(name: "anna")])
+    #expect(try commands("DROP ROLE anna", by: root) == [.dropUnusedRole(name: "anna")])
   }
 
   @Test("The owner of a database is a role, or the client itself")

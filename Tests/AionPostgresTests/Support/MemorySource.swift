@@ -8,7 +8,7 @@ import Synchronization
 /// A control plane in memory, for a server to read.
 final class MemorySource: PostgresSource {
   private struct Contents {
-    var state = ClusterState()
+    var state = ClusterState(InMemoryLog().snapshot())
     var history: ChangeHistory
     var waiting: [AsyncStream<Void>.Continuation] = []
     var refusal: ClusterError?

@@ -19,14 +19,13 @@ struct AionCtlRestoreTests {
       #expect(told.exitCode == exitCode, "\(told)")
       return told
     }
-    shared.apply(CommandBatch(.raiseFeatureLevel(to: 1)))
     _ = try await run("nodes", "add", "a", "a:1")
     _ = try await run("nodes", "add", "b", "b:1")
     _ = try await run("databases", "create", "shop")
     _ = try await run("shards", "place", "shop/16384/0", "a:leader", "b:follower")
     _ = try await run("snapshot", "save", file)
     _ = try await run("databases", "restore", "shop", "--from", file, expecting: 1)
-    _ = try await run("databases", "drop", "shop")
+    _ = try await run("databases", "drop", "shop", "--purge")
     _ = try await run("nodes", "remove", "a")
     let shown = try await run("databases", "restore", "shop", "--from", file, "--dry-run")
     #expect(shown.errors.contains("1 replica on a left out"), "\(shown)")
@@ -37,26 +36,6 @@ struct AionCtlRestoreTests {
     let copy = try await run("databases", "restore", "shop", "--from", file, "--as", "monday")
     #expect(copy.errors.contains("new id, 3"), "\(copy)")
     _ = try await run("databases", "restore", "shop", "--from", "/nowhere", expecting: 1)
-    await endpoint.close()
-  }
-
-  @Test("At feature level 0 a dry run is refused as the real run is, and both name --new-id")
-  func featureLevel() async throws {
-    let endpoint = try await SharedPlane().serve(1)
-    let file = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID()).backup").path
-    defer { try? FileManager.default.removeItem(atPath: file) }
-    func run(_ arguments: [String]) async throws -> Program {
-      try await Program.aionctl(arguments + ["-s", "\(endpoint.address)"])
-    }
-    _ = try await run(["databases", "create", "shop"])
-    _ = try await run(["snapshot", "save", file])
-    _ = try await run(["databases", "drop", "shop"])
-    let restore = ["databases", "restore", "shop", "--from", file]
-    for options in [["--dry-run"], []] {
-      let told = try await run(restore + options)
-      #expect(told.exitCode == 1 && told.errors.contains("--new-id"), "\(told)")
-    }
-    #expect(try await run(restore + ["--dry-run", "--new-id"]).exitCode == 0)
     await endpoint.close()
   }
 

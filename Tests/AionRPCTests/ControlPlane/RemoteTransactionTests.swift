@@ -26,31 +26,6 @@ struct RemoteTransactionTests {
     await endpoint.close()
   }
 
-  @Test("Below level 5 it says how to upgrade, and proposes nothing")
-  func level() async throws {
-    shared.apply(CommandBatch(.raiseFeatureLevel(to: 4)))
-    let endpoint = try await shared.serve(1)
-    await #expect(throws: ClusterError.needsFeatureLevel(5, current: 4)) {
-      try await increment(on: RemoteControlPlane(to: endpoint))
-    }
-    #expect(shared.proposals == 0)
-    await endpoint.close()
-  }
-
-  @Test("Below level 6 it takes no answer about a range, which an earlier member would not read")
-  func ranges() async throws {
-    shared.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
-    let endpoint = try await shared.serve(1)
-    let plane = RemoteControlPlane(to: endpoint)
-    await #expect(throws: ClusterError.needsFeatureLevel(6, current: 5)) {
-      try await plane.atomically { try await $0.list(numbers, limit: 1) }
-    }
-    await #expect(throws: ClusterError.needsFeatureLevel(6, current: 5)) {
-      try await plane.atomically { try await $0.count(numbers) }
-    }
-    await endpoint.close()
-  }
-
   @Test(
     "It does not follow its client to a restored group", arguments: ["read", "commit", "session"])
   func restored(at step: String) async throws {

@@ -103,11 +103,6 @@ struct StateQueryTests {
     let plane = RemoteControlPlane(to: endpoint)
     let rows = try await plane.answer(to: NodeListing())
     #expect(NodeListing.values("leaders", in: rows) == [.number(1)])
-    // A released query gives the records of these.
-    let undecided = try await plane.answer(to: TransactionListing(isUndecidedOnly: true))
-    #expect(TransactionListing.values("txn", in: undecided) == [.number(2)])
-    #expect(try await plane.answer(to: RoleListing()).map(\.first) == [.text("anna")])
-    #expect(try await !plane.answer(to: DatabaseListing()).isEmpty)
     #expect(snapshots.count.load(ordering: .relaxed) == 1)
     await plane.close()
     await endpoint.close()

@@ -60,12 +60,12 @@ struct LeadershipWorldTests {
   }
 
   @Test(
-    "A split that repeats one from after the backup reaches the learners of the shard",
+    "A restore adopts a split whose new copy a basic host creates before the confirmation",
     arguments: [2_249, 2_285] as [UInt64])
   func splitAfterRestore(seed: UInt64) {
     let report = LeadershipWorld(LeadershipScenario(seed: seed)).run()
     #expect(report.violation == nil, "tools/aionsim shards --seed \(seed)")
-    #expect(report.counts["splitShard"] != nil && report.counts["restore"] != nil)
+    #expect(report.counts["step adoptTable"] != nil)
   }
 
   @Test("A node is removed while a table is dropped, and force follows the undone drop")

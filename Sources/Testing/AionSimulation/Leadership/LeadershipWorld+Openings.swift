@@ -158,7 +158,10 @@ extension LeadershipWorld {
         restart(process.node, after: .milliseconds(1_150))
       }
     }
-    after(.milliseconds(20)) { [self] in restore(backups[0], after: delay()) }
+    // A basic host must tell of its copy before the confirmation (Docs/Building/Leadership.md).
+    let pause: Span = scenario.opening == .restoreDuringSplit ? .milliseconds(1_600) : .zero
+    after(.milliseconds(20)) { [self] in restore(backups[0], after: delay(), confirmingAfter: pause)
+    }
   }
 
   /// The copy vanishes before its node has heard that the shard is divided.
