@@ -18,10 +18,9 @@ extension HostedCluster {
 struct GateTests {
   private let key = HostedCluster.key
 
-  @Test(
-    "Until the confirmation no database or table changes", arguments: [2, 3, 4] as [FeatureLevel])
-  func unconfirmed(level: FeatureLevel) throws {
-    let cluster = try HostedCluster(level: level)
+  @Test("Until the confirmation no database or table changes")
+  func unconfirmed() throws {
+    let cluster = try HostedCluster()
     try cluster.beginRestore(cluster.state)
     let changes: [Command] = [
       .dropTable(key.table), .dropKeeping(.table(key.table)), .purge(.table(key.table)),

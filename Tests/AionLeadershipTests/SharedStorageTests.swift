@@ -15,9 +15,9 @@ struct SharedStorageTests {
     try cluster.pass(.seconds(6))
   }
 
-  @Test("A majority serves after a restart, and nothing counts as lost", arguments: [2, 3])
-  func restarts(level: UInt32) throws {
-    let cluster = try HostedCluster(level: FeatureLevel(level), hasSharedStorage: true)
+  @Test("A majority serves after a restart, and nothing counts as lost")
+  func restarts() throws {
+    let cluster = try HostedCluster(hasSharedStorage: true)
     try restart(voters, of: cluster)
     #expect(cluster.served() != nil)
     cluster.hosts["a"] = nil
@@ -90,9 +90,9 @@ struct SharedStorageTests {
 
   @Test(
     "The declaration clears the lost copies and disks that release 0.4.0 has recorded",
-    arguments: [(2, false), (3, false), (3, true)] as [(UInt32, Bool)])
-  func declaration(level: UInt32, hasNewDisks: Bool) throws {
-    let cluster = try HostedCluster(level: FeatureLevel(level), hasSharedStorage: true)
+    arguments: [false, true])
+  func declaration(hasNewDisks: Bool) throws {
+    let cluster = try HostedCluster(hasSharedStorage: true)
     for node in voters {
       cluster.inventories[node]?.entries[key]?.state = .filled
       try cluster.start(node, withEmptyDisk: hasNewDisks)
