@@ -11,7 +11,7 @@ struct ExecutorTests {
   func oneBatch() async throws {
     let folder = try DataFolder()
     let plane = try await folder.open()
-    try await plane.propose(.raiseFeatureLevel(to: .newest))
+    _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
     let before = plane.status().syncedBatches
     try await withTaskExecutorPreference(plane.executor) {
       try await withThrowingDiscardingTaskGroup { group in
