@@ -52,13 +52,13 @@ struct DirectoryReaderTests {
     await again.close()
     var indexes: [LogIndex] = []
     try reader.forEachEntry { indexes.append($0.index) }
-    #expect(indexes == [written.index])
+    #expect(indexes == [written.index.previous, written.index])
   }
 
   @Test("A state that is not there, and a path that is no data directory, are refused")
   func refused() async throws {
-    for key in 0..<3 as Range<UInt8> {
-      try await plane.putMetadata([key], value: [])
+    for name in ["a", "b", "c"] {
+      try await plane.upsertRole(ClusterRoleDescriptor(name: name))
       try await plane.compact()
     }
     await plane.close()

@@ -325,7 +325,9 @@ extension Form<HostAnswer> {
     Property("wantsSizes", .flag, "Send the sizes of all shards that the node leads.") {
       $0.wantsSizes
     }
-    Property(maybe: "featureLevel", .count) { Int($0.featureLevel.rawValue) }
+    Property(maybe: "featureLevel", .count) {
+      $0.featureLevel == .first ? nil : Int($0.featureLevel.rawValue)
+    }
     Property(
       maybe: "stops", .list(of: .shard),
       "If present, a replica whose assignment is omitted may go on until it is listed here."
