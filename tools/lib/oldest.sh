@@ -52,10 +52,11 @@ public_modules() {
     sed 's/.*targets://' | tr -cs '[:alnum:]' ' ')
   while read -r module pending <<<"$pending" && [[ $module ]]; do
     files=(":(glob)Sources/"{,\*/}"$module/**/*.swift")
-    [[ $found != *" $module "* ]] && git -C "$package_root" grep -q . "$1" -- "${files[@]}" || continue
+    [[ $found != *" $module "* ]] || continue
+    git -C "$package_root" grep -q . "$1" -- "${files[@]}" || continue
     found+="$module "
     pending+=" $(git -C "$package_root" grep -h 'public import' "$1" -- "${files[@]}" |
       sed -E 's/.* //; s/\..*//' | sort -u | xargs || true)"
   done
-  echo $found
+  xargs <<<"$found"
 }
