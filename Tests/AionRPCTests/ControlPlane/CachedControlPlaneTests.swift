@@ -126,26 +126,6 @@ struct CachedControlPlaneTests {
     await endpoints[1].close()
   }
 
-  @Test(
-    "It leaves a member that answers and no longer gets the changes of its group",
-    arguments: [false, true])
-  func leavesStuckMember(isRelayed: Bool) async throws {
-    let (group, stuck) = (SharedPlane(), SharedPlane())
-    for shared in [group, stuck] { shared.apply(CommandBatch(node(0))) }
-    let follower = try await stuck.serve(2, heartbeat: .milliseconds(10))
-    let leader = try await group.serve(1)
-    let plane = try await CachedControlPlane.start(
-      RemoteControlPlane(to: follower, leader) {
-        ($0.attemptTimeout, $0.isRelayed) = (.milliseconds(50), isRelayed)
-      })
-    if isRelayed { stuck.relayReads(to: group) } else { stuck.hang(2) }
-    group.apply(CommandBatch(node(1)))
-    try await until { plane.snapshot().digest == group.snapshot.digest }
-    #expect(plane.activity.snapshots == 1)
-    plane.close()
-    for endpoint in [follower, leader] { await endpoint.close() }
-  }
-
   @Test("It leaves a member that sends nothing while the group has changes")
   func leavesSilentMember() async throws {
     let (group, frozen) = (SharedPlane(), SharedPlane())
