@@ -18,9 +18,12 @@ struct Launcher {
   func startWatchdog(for group: pid_t) -> pid_t? {
     var ends: [Int32] = [-1, -1]
     var watchdog: pid_t = 0
-    let script = ["/bin/sh", "-c", #"read -r line; kill -s KILL -- "$1""#, "watchdog", "-\(group)"]
+    // A Ctrl-Z can reach it before it has left our process group. If that stopped it before its
+    // exec, the start would never return. So the signal is blocked, and the trap discards it.
+    let text = #"trap '' TSTP; read -r line; kill -s KILL -- "$1""#
+    let script = ["/bin/sh", "-c", text, "watchdog", "-\(group)"].map { Array($0.utf8) }
     guard pipe(&ends) == 0,
-      spawn(script.map { Array($0.utf8) }, [:], reading: ends[0], as: &watchdog) == 0
+      spawn(script, [:], reading: ends[0], blocking: SIGTSTP, as: &watchdog) == 0
     else {
       StandardError.print("aionctl: warning: without /bin/sh, the command may outlive aionctl")
       return nil
@@ -44,7 +47,7 @@ struct Launcher {
 
   private func spawn(
     _ words: [[UInt8]], _ environment: [String: String], reading input: Int32? = nil,
-    as process: inout pid_t
+    blocking signal: Int32? = nil, as process: inout pid_t
   ) -> Int32 {
     #if canImport(Darwin)
       var actions: posix_spawn_file_actions_t?
@@ -64,7 +67,9 @@ struct Launcher {
     // This process ignores SIGPIPE, and its threads block signals.
     var signals = sigset_t()
     sigemptyset(&signals)
+    if let signal { sigaddset(&signals, signal) }
     posix_spawnattr_setsigmask(&attributes, &signals)
+    sigemptyset(&signals)
     sigaddset(&signals, SIGPIPE)
     posix_spawnattr_setsigdefault(&attributes, &signals)
     posix_spawnattr_setflags(
