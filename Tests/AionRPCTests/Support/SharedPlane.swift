@@ -27,6 +27,8 @@ final class SharedPlane: Sendable {
     var toldDiskFaults = 0
     /// The members that answer no reads.
     var hanging: Set<ReplicaID> = []
+    /// The state from which linearizable reads are answered, if it is another one.
+    var relayTarget: SharedPlane?
     /// Changes to the statuses that members report.
     var claims: [ReplicaID: Claim] = [:]
   }
@@ -92,6 +94,11 @@ final class SharedPlane: Sendable {
   fileprivate func hangs(_ replica: ReplicaID) -> Bool {
     contents.withLock { $0.hanging.contains(replica) }
   }
+
+  /// Answers linearizable reads from another state, like a member that forwards them to its leader.
+  func relayReads(to group: SharedPlane) { contents.withLock { $0.relayTarget = group } }
+
+  fileprivate var relayTarget: SharedPlane? { contents.withLock { $0.relayTarget } }
 
   var toldDiskFaults: Int { contents.withLock { $0.toldDiskFaults } }
 
@@ -226,7 +233,7 @@ struct SharedReplica: ControlPlaneService {
       if plane.hangs(replica) { await untilCancelled() }
       if let fault = plane.diskFault(of: replica) { throw fault }
       guard plane.leader != nil else { throw plane.refusal() }
-      return plane.snapshot
+      return (plane.relayTarget ?? plane).snapshot
     case .local(let index): return try await plane.snapshot(atLeast: index)
     }
   }
