@@ -45,7 +45,11 @@ struct RelocationTests {
     for envelope in envelopes { from.send(envelope, to: 2) }
     #expect(await host.next(100).map(\.envelope) == envelopes)
     #expect(places.all == Array(repeating: true, count: 100))
-    from.send([100], to: 2, over: .snapshots)
+    // The connection for snapshots may open later, and drops what is sent before.
+    try await until {
+      from.send([100], to: 2, over: .snapshots)
+      return from.meters.sentEnvelopes.value > 100
+    }
     #expect(await host.next(1).map(\.envelope) == [[100]])
     #expect(places.all.last == false)
 
