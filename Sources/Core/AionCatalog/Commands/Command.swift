@@ -27,7 +27,7 @@ public enum Command: Hashable, Sendable {
   /// Marks a database as a template, or removes the mark.
   case setDatabaseIsTemplate(DatabaseID, to: Bool)
   /// Creates a database from a backup under the id that it has there. No other database may ever
-  /// have had this id. Needs feature level 1.
+  /// have had this id.
   indirect case restoreDatabase(DatabaseDescriptor)
 
   /// Creates a role or replaces it.
@@ -57,7 +57,7 @@ public enum Command: Hashable, Sendable {
   case upsertShard(ShardDescriptor)
   /// Removes all shards of a table.
   case removeShards(of: TableKey)
-  /// Removes one shard. Needs feature level 1.
+  /// Removes one shard.
   case removeShard(ShardKey)
   /// Replaces the placements of a shard.
   ///
@@ -78,8 +78,7 @@ public enum Command: Hashable, Sendable {
   /// Removes the record of a decided transaction.
   case forgetTxn(TxnID)
 
-  /// Opens a session under the next id. From feature level 6 on, the leader of a group logs
-  /// `openRandomSession` in its place.
+  /// Opens a session. The leader of a group logs `openRandomSession` in its place.
   case openSession
   /// Removes a session with its stored outcomes; does nothing if it is not open.
   case closeSession(SessionID)

@@ -5,9 +5,8 @@ extension CommandProposer {
   ///
   /// Replicas are restored on existing nodes only. The database appears complete, with one log
   /// entry. If it has too many shards for one entry, it refuses connections until the last shard is
-  /// there; if that fails halfway, drop the database and restore it again. Feature level 1 is
-  /// needed if the database keeps its old id. A dropped database keeps it only if `options.cluster`
-  /// is set.
+  /// there; if that fails halfway, drop the database and restore it again. A dropped database
+  /// keeps its old id only if `options.cluster` is set.
   ///
   /// - Throws: The errors of `DatabaseRestoration.init` and of `propose`.
   @discardableResult

@@ -53,7 +53,7 @@ public struct StateCondition: Hashable, Sendable {
     return Self(.prefix(prefix, count: count, highest: highestIndex))
   }
 
-  /// The database exists, and a range has so many keys. Needs feature level 6.
+  /// The database exists, and a range has so many keys.
   ///
   /// The key that follows `key` is `key + [0]`. So a listing that has stopped at `last` is checked
   /// with `before: last + [0]`, and writes behind it are no conflict.

@@ -9,7 +9,7 @@ public struct HostIdentity: Hashable, Sendable {
   package var agent: AgentID
   package var disk: DiskID
   package var leadership: LeadershipKind
-  /// Needs feature level 3. Only with it does a disk that returns take its placings back.
+  /// Only with it does a disk that returns take its placings back.
   package var traits: HostTraits?
 
   package init(node: NodeID, agent: AgentID, disk: DiskID, leadership: LeadershipKind) {
