@@ -67,7 +67,6 @@ let core: [Target] = [
   .target(name: "AionLeadership", dependencies: ["AionModel", "AionCatalog"]),
   .target(
     name: "AionPlacement", dependencies: ["AionModel", "AionText", "AionCatalog", "AionLeadership"]),
-  .target(name: "AionErrors", dependencies: ["AionModel", "AionPlacement"]),
   .target(
     name: "AionMetadata", dependencies: ["AionModel", "AionText", "AionCatalog", "AionPlacement"]),
   .target(name: "AionLog", dependencies: ["AionModel", "AionWire", "AionRaft", "CLZ4", "CCRC32C"]),
@@ -81,7 +80,7 @@ let core: [Target] = [
   .target(
     name: "AionCluster",
     dependencies: [
-      "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode", "AionErrors",
+      "AionModel", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode",
       "AionFiles", "AionMetadata", "AionText",
     ]),
   .target(
@@ -98,7 +97,7 @@ let service: [Target] = [
     name: "AionRPC",
     dependencies: [
       "AionModel", "AionWire", "AionText", "CCRC32C", "AionCatalog", "AionLeadership",
-      "AionPlacement", "AionErrors", "AionFiles", "AionMetadata", nioCore, nioPosix, nioSSL, asn1,
+      "AionPlacement", "AionFiles", "AionMetadata", nioCore, nioPosix, nioSSL, asn1,
       lifecycle,
     ]),
   .target(
@@ -119,15 +118,12 @@ let service: [Target] = [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionPlacement", "AionRPC", nioCore,
       "AionMetadata", nioPosix, nioSSL, .product(name: "NIOHTTP1", package: "swift-nio"),
     ]),
-  .target(
-    name: "AionConfiguration",
-    dependencies: ["AionModel", "AionText", "AionPlacement", "AionFiles"]),
   .target(name: "AionOutput", dependencies: ["AionText", "AionFiles"]),
   .target(
     name: "AionServer",
     dependencies: [
       "AionModel", "AionWire", "AionText", "AionRaft", "AionCatalog", "AionPlacement", "AionLog",
-      "AionNode", "AionCluster", "AionRPC", "AionOutput", "AionLeadership", "AionErrors", logging,
+      "AionNode", "AionCluster", "AionRPC", "AionOutput", "AionLeadership", logging,
       metrics, lifecycle, nioCore, nioPosix, nioSSL, "AionFiles", "AionMetadata",
       .target(name: "AionSQL", condition: .when(traits: ["PostgreSQL"])),
       .target(name: "AionPostgres", condition: .when(traits: ["PostgreSQL"])),
@@ -143,7 +139,7 @@ let programs: [Target] = [
     dependencies: [
       "AionFiles", "AionModel", "AionText", "AionPlacement", "AionLog", "AionCluster", "AionRPC",
       "AionPostgres",
-      "AionConfiguration", "AionOutput", "AionServer", "CJemalloc", argumentParser, logging,
+      "AionOutput", "AionServer", "CJemalloc", argumentParser, logging,
       "AionCatalog", "AionRaft", "AionInspection", signals,
     ]),
   .executableTarget(
@@ -164,23 +160,26 @@ let programs: [Target] = [
 // For testing an engine, a state machine or a history of one's own.
 let testing: [Target] = [
   .target(name: "AionHistory", dependencies: ["AionModel", "AionText"]),
-  .executableTarget(
-    name: "aionhistory-cli",
-    dependencies: ["AionModel", "AionHistory", "AionOutput", argumentParser]),
   .target(
     name: "AionSimulation",
     dependencies: [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionHistory", "AionLog",
-      "AionNode", "AionLeadership", "StoreEngine", "CSecondProcess",
+      "AionNode", "CSecondProcess",
     ]),
   .target(
-    name: "AionEngineChecks", dependencies: ["AionCatalog", "AionErrors", "AionServer", logging]),
-  .executableTarget(
-    name: "aionsim", dependencies: ["AionModel", "AionSimulation", "AionOutput", argumentParser]),
+    name: "AionEngineChecks", dependencies: ["AionCatalog", "AionMetadata", "AionServer", logging]),
 ]
 
 // Rigs, explorers and benchmarks.
 let development: [Target] = [
+  .executableTarget(
+    name: "aionhistory-cli",
+    dependencies: ["AionModel", "AionHistory", "AionOutput", argumentParser]),
+  .target(
+    name: "ShardWorlds",
+    dependencies: ["AionLeadership", "AionPlacement", "AionSimulation", "StoreEngine"]),
+  .executableTarget(
+    name: "aionsim", dependencies: ["AionSimulation", "ShardWorlds", "AionOutput", argumentParser]),
   .target(
     name: "AionRaftTranscript", dependencies: ["AionModel", "AionText", "AionRaft"],
     swiftSettings: driver),
@@ -350,7 +349,7 @@ let tests: [Target] = [
     name: "AionSimulationTests",
     dependencies: [
       "AionModel", "AionWire", "AionRaft", "AionCatalog", "AionPlacement", "AionLog", "AionNode",
-      "AionSimulation", "aionsim",
+      "AionSimulation", "ShardWorlds", "aionsim",
     ], swiftSettings: optimized),
   .testTarget(
     name: "AionRPCTests",
@@ -376,7 +375,7 @@ let tests: [Target] = [
     ]),
   .testTarget(
     name: "AionConfigurationTests",
-    dependencies: ["AionModel", "AionText", "AionPlacement", "AionConfiguration"]),
+    dependencies: ["AionModel", "AionText", "AionPlacement", "aiond"]),
   .target(
     name: "ServerSupport",
     dependencies: [
@@ -510,7 +509,7 @@ while let next = pending.popLast() {
   for case .targetItem(let name, _) in target.dependencies { pending.append(name) }
   for case .plugin(let name, _) in target.plugins ?? [] { pending.append(name) }
   // Mutants copy the sources of modules that they do not link.
-  if next == "WorldMutants" { pending.append("AionSimulation") }
+  if next == "WorldMutants" { pending.append("ShardWorlds") }
   if next == "RaftMutantTests" { pending.append("AionRaftExplorer") }
 }
 package.targets.removeAll { !needed.contains($0.name) }

@@ -1,7 +1,7 @@
-import AionConfiguration
 import AionModel
 import AionPlacement
 import Testing
+import aiond
 
 @Suite("Where values come from")
 struct LayerTests {

@@ -1,7 +1,7 @@
-import AionConfiguration
 import AionModel
 import AionText
 import Testing
+import aiond
 
 @Suite("Reading settings")
 struct ReadingTests {

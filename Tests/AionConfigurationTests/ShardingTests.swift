@@ -1,7 +1,7 @@
-import AionConfiguration
 import AionModel
 import AionPlacement
 import Testing
+import aiond
 
 @Suite("The configuration of sharding from flags, environment and file")
 struct ShardingTests {

@@ -1,5 +1,5 @@
 import AionCatalog
-import AionErrors
+import AionMetadata
 public import AionModel
 public import AionPlacement
 

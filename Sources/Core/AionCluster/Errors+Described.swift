@@ -1,5 +1,5 @@
-public import AionErrors
 public import AionLog
+public import AionMetadata
 public import AionNode
 
 extension NodeFault: DescribedError {}

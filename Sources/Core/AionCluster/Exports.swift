@@ -1,7 +1,6 @@
 // Types of other modules that applications need, so that `import AionCluster` is enough.
 
 @_exported public import AionCatalog
-@_exported public import AionErrors
 @_exported public import AionMetadata
 @_exported public import AionModel
 @_exported public import AionPlacement

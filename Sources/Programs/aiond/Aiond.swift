@@ -1,5 +1,4 @@
 import AionCluster
-import AionConfiguration
 import AionInspection
 import AionLog
 import AionModel

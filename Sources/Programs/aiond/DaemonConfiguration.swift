@@ -1,5 +1,4 @@
 import AionCluster
-import AionConfiguration
 import AionFiles
 import AionModel
 import AionPlacement

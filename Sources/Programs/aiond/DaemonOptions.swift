@@ -1,4 +1,3 @@
-import AionConfiguration
 import AionOutput
 import AionServer
 import ArgumentParser

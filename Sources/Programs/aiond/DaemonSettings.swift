@@ -1,5 +1,4 @@
 import AionCluster
-import AionConfiguration
 import AionModel
 import AionPlacement
 import AionRPC

@@ -1,4 +1,3 @@
-import AionConfiguration
 import AionPlacement
 import AionServer
 import AionText

@@ -1,4 +1,4 @@
-public import AionErrors
+public import AionMetadata
 
 extension ConnectionEnd: DescribedError {}
 extension HelloRefusal: DescribedError {}

@@ -1,5 +1,5 @@
 import AionCluster
-import AionErrors
+import AionMetadata
 public import AionModel
 public import AionRPC
 public import Logging

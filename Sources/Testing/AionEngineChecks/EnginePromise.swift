@@ -1,4 +1,4 @@
-public import AionErrors
+public import AionMetadata
 public import AionServer
 
 /// A promise that an engine with granted leadership must keep.

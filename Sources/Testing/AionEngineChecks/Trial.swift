@@ -1,4 +1,4 @@
-import AionErrors
+import AionMetadata
 import AionServer
 import Logging
 import Synchronization

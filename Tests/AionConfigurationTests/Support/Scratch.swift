@@ -1,5 +1,5 @@
-import AionConfiguration
 import Foundation
+import aiond
 
 /// A file that is there while `body` runs.
 func withFile<Answer>(

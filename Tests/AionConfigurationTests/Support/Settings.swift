@@ -1,7 +1,7 @@
-import AionConfiguration
 import AionModel
 import AionPlacement
 import AionText
+import aiond
 
 /// Settings such as a server has.
 enum Settings {

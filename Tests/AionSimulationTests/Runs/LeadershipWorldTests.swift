@@ -1,5 +1,6 @@
 import AionModel
 import AionSimulation
+import ShardWorlds
 import TestSupport
 import Testing
 

@@ -1,6 +1,7 @@
 import AionModel
 import AionPlacement
 import AionSimulation
+import ShardWorlds
 import TestSupport
 import Testing
 

@@ -1,4 +1,5 @@
 import AionSimulation
+import ShardWorlds
 import TestSupport
 import Testing
 

@@ -25,7 +25,7 @@ enum Layers {
     Layer(name: "durability", modules: ["AionLog", "StoreEngine"], outside: pure),
     Layer(name: "runtime", modules: ["AionNode"], outside: pure),
     Layer(
-      name: "system", modules: ["AionErrors", "AionFiles", "AionMetadata"],
+      name: "system", modules: ["AionFiles", "AionMetadata"],
       outside: pure.union(system)),
     Layer(
       name: "façade", modules: ["AionCluster", "AionInspection", "AionSimulation"],
@@ -35,7 +35,7 @@ enum Layers {
       name: "passwords", modules: ["AionPasswords"],
       outside: pure.union(system).union(["Crypto", "CryptoExtras"])),
     Layer(
-      name: "service", modules: ["AionRPC", "AionPostgres", "AionConfiguration", "AionOutput"],
+      name: "service", modules: ["AionRPC", "AionPostgres", "AionOutput"],
       outside: pure.union(system).union([
         "NIOCore", "NIOPosix", "NIOSSL", "SwiftASN1", "Crypto", "ServiceLifecycle",
       ])),
@@ -56,7 +56,7 @@ enum Layers {
       name: "program support",
       modules: [
         "AionRaftTranscript", "AionRaftExplorer", "CrashRig", "PostgresCapture", "ClusterRig",
-        "ProgramRig", "StoreRig", "HostsRig",
+        "ProgramRig", "StoreRig", "HostsRig", "ShardWorlds",
       ],
       outside: pure.union(system)),
   ]

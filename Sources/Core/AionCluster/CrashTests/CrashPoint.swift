@@ -1,6 +1,6 @@
 import AionCatalog
-public import AionErrors
 import AionLog
+public import AionMetadata
 public import AionModel
 
 /// One fault of a `CrashTest`. For a loss of power it has the operation that is interrupted, and

@@ -1,5 +1,4 @@
 import AionCluster
-import AionConfiguration
 import AionLog
 import AionModel
 import AionOutput

@@ -1,5 +1,5 @@
-import AionErrors
 public import AionLeadership
+import AionMetadata
 import AionModel
 
 /// Runs `body` with a client, and closes the client's session and connections.

@@ -1,4 +1,4 @@
-import AionErrors
+import AionMetadata
 import AionModel
 public import ServiceLifecycle
 

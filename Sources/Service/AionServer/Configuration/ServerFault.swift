@@ -1,5 +1,5 @@
-public import AionErrors
 import AionLog
+public import AionMetadata
 public import AionModel
 public import AionNode
 public import AionRPC

@@ -18,7 +18,7 @@ public struct Moment: Hashable, Comparable, Sendable {
     Span(microseconds: left.microseconds - right.microseconds)
   }
 
-  static func += (moment: inout Moment, span: Span) { moment = moment + span }
+  package static func += (moment: inout Moment, span: Span) { moment = moment + span }
 }
 
 extension Moment: CustomStringConvertible {
@@ -43,7 +43,9 @@ public struct Span: Hashable, Comparable, Sendable {
 
   public static func < (left: Span, right: Span) -> Bool { left.microseconds < right.microseconds }
 
-  static func * (span: Span, factor: Int) -> Span { Span(microseconds: span.microseconds * factor) }
+  package static func * (span: Span, factor: Int) -> Span {
+    Span(microseconds: span.microseconds * factor)
+  }
 }
 
 extension Span: CustomStringConvertible {

@@ -32,13 +32,13 @@ extension SplitMix64 {
   }
 
   /// A length of time from 0 to twice `mean`.
-  mutating func span(around mean: Span) -> Span {
+  package mutating func span(around mean: Span) -> Span {
     Span(microseconds: mean.microseconds <= 0 ? 0 : below(2 * mean.microseconds + 1))
   }
 
   /// A separate generator for each concern, so that a change in one never shifts the numbers of
   /// another.
-  init(seed: UInt64, concern: UInt64) {
+  package init(seed: UInt64, concern: UInt64) {
     var mixer = SplitMix64(seed: seed ^ (concern &* 0xD1B5_4A32_D192_ED03))
     self.init(seed: mixer.next())
   }
