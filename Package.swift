@@ -177,9 +177,13 @@ let development: [Target] = [
     dependencies: ["AionModel", "AionHistory", "AionOutput", argumentParser]),
   .target(
     name: "ShardWorlds",
-    dependencies: ["AionLeadership", "AionPlacement", "AionSimulation", "StoreEngine"]),
+    dependencies: [
+      "AionModel", "AionRaft", "AionCatalog", "AionLeadership", "AionPlacement", "AionSimulation",
+      "StoreEngine",
+    ]),
   .executableTarget(
-    name: "aionsim", dependencies: ["AionSimulation", "ShardWorlds", "AionOutput", argumentParser]),
+    name: "aionsim",
+    dependencies: ["AionModel", "AionSimulation", "ShardWorlds", "AionOutput", argumentParser]),
   .target(
     name: "AionRaftTranscript", dependencies: ["AionModel", "AionText", "AionRaft"],
     swiftSettings: driver),
