@@ -36,7 +36,7 @@ extension Change {
   ///
   /// - Parameter state: One that includes the change.
   package func canBeFollowed(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Bool {
-    guard state.featureLevel > level else { return true }
+    guard state.featureLevel > level else { return batch.levels.known <= level }
     // The client may lack the idempotency key, or the keys of the database that come back.
     return !wasSkippedForKey && !batch.commands.contains(where: \.undropsDatabase)
       && readable(at: level).batch.levels.known <= level
