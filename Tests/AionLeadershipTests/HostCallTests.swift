@@ -5,8 +5,10 @@ import Testing
 
 @Suite("When a host calls its engine")
 struct HostCallTests {
-  @Test("An assignment is carried out after its save, also if that ends after the clock was read")
-  func saveEndsLate() throws {
+  /// A host that has just got its first assignment.
+  private func assignedHost(
+    awaitsConfirmation: Bool = false
+  ) throws -> (HostCore, ShardAssignment, start: HostCore.Instant) {
     let cluster = try HostedCluster()
     let assignment = try #require(cluster.assignment(on: "a"))
     let start = cluster.now
@@ -19,9 +21,17 @@ struct HostCallTests {
         .live(for: .seconds(4)), registration: 1, catalogVersion: .zero, placementEpoch: .zero))
     answer.version = cluster.state.applied
     answer.assignments = [assignment]
+    answer.awaitsConfirmation = awaitsConfirmation
     for request in host.takeRequests(at: start) {
       host.handle(answer, request: request.sequence, at: start)
     }
+    return (host, assignment, start)
+  }
+
+  @Test("An assignment is carried out after its save, also if that ends after the clock was read")
+  func saveEndsLate() throws {
+    let (first, assignment, start) = try assignedHost()
+    var host = first
     var calls = host.takeCalls(at: start)
     let save = host.takeSave(at: start)
     try #require(calls.isEmpty && save != nil)
@@ -30,5 +40,16 @@ struct HostCallTests {
     calls += host.takeCalls(at: start + .milliseconds(1))
     calls += host.takeCalls(at: start + .milliseconds(3))
     #expect(calls == [.assign(assignment)])
+  }
+
+  @Test("No copy is created until a restore is confirmed, so that the host's list stays true")
+  func frozen() throws {
+    let (first, assignment, start) = try assignedHost(awaitsConfirmation: true)
+    var host = first
+    var calls = host.takeCalls(at: start)
+    try #require(host.takeSave(at: start) != nil)
+    host.finishSave(failure: nil, at: start)
+    calls += host.takeCalls(at: start + .milliseconds(3))
+    #expect(!calls.contains(.assign(assignment)))
   }
 }

@@ -113,7 +113,6 @@ extension PlantedBug {
     PlantedBug(.trustsAStaleDisk, .restoring, seeds: 150),
     PlantedBug(.forgetsTheFloorAtARestore, .restoring, seeds: 150),
     PlantedBug(.overlooksPromotions, .reporting, seeds: 100),
-    PlantedBug(.listsBeforeCreating, .restoring, seeds: 300),
     PlantedBug(.trustsTheFirstList, .restoring, seeds: 150),
     PlantedBug(.asksForNoFinalList, .restoring, seeds: 300),
     PlantedBug(.parksOnlyListedCopies, .restoring, seeds: 150),

@@ -176,7 +176,6 @@ struct RunbookTests {
       _ = try await client.perform(.put("k", "w"), within: .seconds(120), mayRepeat: true)
       try rig.restore(from: backup)
       try await rig.untilAllVote()
-      try await book.next()
       try await book.next {
         $0.contains("is newer than the backup") && !$0.contains("has not told")
       }

@@ -20,7 +20,7 @@ struct LeadershipWorldTests {
       "gate: ZA018", "gate: ZA023",
     ]
     + [
-      "suspect", "renew", "regroup", "settle", "recover", "adoptTable", "adoptShard", "listOrphans",
+      "suspect", "renew", "regroup", "settle", "adoptTable", "adoptShard", "listOrphans",
       "forgetPurges", "feed", "noteFork", "noteStamps", "disown", "route",
     ].map { "step \($0)" }
 

@@ -25,8 +25,8 @@ struct UpkeepTests {
   @Test("Operators raise levels, move machines, restore copies and start new members", .sweep)
   func covered() {
     var missing: Set = [
-      "not every member is ready", "the feature level is raised", "level from 0 to 2",
-      "level from 1 to 2", "all machines move",
+      "not every member is ready", "the feature level is raised", "level from 0 to 6",
+      "level from 6 to 7", "all machines move",
       "exchange their addresses", "refuses that directory",
       "gets the address of member", "older copy of its directory", "joins as member",
       "is not taken in yet", "in place by rsync", "in place by cp",
