@@ -45,7 +45,16 @@ struct EnvelopeWireTests {
     + bodies.map {
       Envelope(
         from: 1, to: 2, cluster: 7, incarnation: 12, generation: 300, isRecovering: true, $0)
-    }
+    } + reports
+
+  private static let reports: [Envelope] = [
+    ClockReport(time: .epoch, sweptTerm: .zero),
+    ClockReport(time: WallTime(nanosecondsSince1970: -7), sweptTerm: 300),
+  ].map { report in
+    var envelope = Envelope(from: 1, to: 2, cluster: 7, incarnation: 11, bodies[0])
+    envelope.clock = report
+    return envelope
+  }
 
   @Test("Encoded envelopes are decoded to equal ones", arguments: envelopes)
   func roundTrip(envelope: Envelope) throws {

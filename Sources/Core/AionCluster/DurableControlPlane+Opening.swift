@@ -1,3 +1,4 @@
+import AionCatalog
 package import AionLog
 public import AionNode
 
@@ -16,6 +17,9 @@ extension DurableControlPlane {
   /// A copy of a directory opens. Before its first write or watch it skips to an index that its
   /// original cannot have reached, which takes up to a second and the time of a snapshot.
   ///
+  /// Keys whose deadlines have passed by this machine's clock are deleted before it returns, unless
+  /// the disk is full. An event says how many they were.
+  ///
   /// However long the log is, opening needs little more memory than the state itself. If the task
   /// is cancelled, the opening ends soon and changes nothing.
   ///
@@ -33,18 +37,19 @@ extension DurableControlPlane {
   ) async throws(NodeFault) -> DurableControlPlane {
     var setup = MemberSetup(embedding: path, configuration)
     setup.progress = progress
-    return DurableControlPlane(try await OpenMember.start(setup), configuration)
+    return await DurableControlPlane(try await OpenMember.start(setup), configuration)
   }
 
   /// Opens the control plane on a simulated disk.
   package static func open(
     on disk: InMemoryDisk, configuration: DurableConfiguration = DurableConfiguration()
   ) async throws(NodeFault) -> DurableControlPlane {
-    try await open(on: disk, configuration: configuration, fault: nil)
+    try await open(on: disk, configuration: configuration, fault: nil, clock: KeyClock())
   }
 
   static func open(
-    on disk: InMemoryDisk, configuration: DurableConfiguration, fault: InjectedFault?
+    on disk: InMemoryDisk, configuration: DurableConfiguration, fault: InjectedFault?,
+    clock: KeyClock
   ) async throws(NodeFault) -> DurableControlPlane {
     var configuration = configuration
     // A simulated state must not reach a real folder.
@@ -56,7 +61,8 @@ extension DurableControlPlane {
     // Mebibytes of zeros would only make each run slower.
     setup.options.log.growth = .kibibytes(4)
     setup.options.log.preallocation = min(configuration.preallocation, .kibibytes(4))
-    return DurableControlPlane(try await OpenMember.start(setup), configuration, fault: fault)
+    return await DurableControlPlane(
+      try await OpenMember.start(setup), configuration, fault: fault, clock: clock)
   }
 }
 

@@ -57,9 +57,16 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   /// Only in a `CrashTest`.
   let fault: InjectedFault?
   package let directoryMark: String?
+  private let expirer: Expirer
+  private let numbers = NumberBlocks()
 
-  init(_ replica: OpenMember, _ configuration: DurableConfiguration, fault: InjectedFault? = nil) {
+  /// Returns once the keys are gone that have expired while the directory was closed.
+  init(
+    _ replica: OpenMember, _ configuration: DurableConfiguration, fault: InjectedFault? = nil,
+    clock: KeyClock = KeyClock()
+  ) async {
     self.fault = fault
+    expirer = Expirer(of: LoneExpiry(replica), by: clock)
     losses = LossGate(of: replica.catalog, before: replica.queue)
     directoryMark = replica.place.map {
       String($0.rawValue ^ replica.incarnation.rawValue, radix: 16)
@@ -84,6 +91,9 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
         backup: CatalogBackup(catalog.snapshot, savedAt: .now, cluster: cluster),
         founding: .init(of: cluster, incarnation: first.rawValue), isAlone: true)
     }
+    guard catalog.read({ !$0.expiries.isEmpty }) else { return }
+    await expirer.sweep()
+    expirer.start()
   }
 
   /// Without `close`, the accepted writes are finished and the files are closed all the same.
@@ -132,6 +142,7 @@ extension DurableControlPlane {
 
   @inline(__always)
   private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    let batch = expirer.timed(batch)
     do throws(ClusterError) {
       if losses.isFor(batch) { return try await writeThroughGate(hidingKeys(of: batch)) }
       if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
@@ -190,7 +201,7 @@ extension DurableControlPlane {
   private func writeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     guard let runner else { preconditionFailure("a lone member has a runner to share") }
     let meetsGate = losses.isFor(batch)
-    let batch = meetsGate ? hidingKeys(of: batch) : batch
+    let batch = expirer.timed(meetsGate ? hidingKeys(of: batch) : batch)
     do throws(ClusterError) {
       if let level = try missingLevel(for: batch) {
         _ = try runner.propose(
@@ -235,7 +246,7 @@ extension DurableControlPlane {
   }
 
   /// The wall clock of this machine. Log entries store it for people.
-  public var now: WallTime { .now }
+  public var now: WallTime { expirer.clock.standsStill ? expirer.clock.wall : .now }
   package static var now: WallTime { .now }
 }
 
@@ -254,7 +265,9 @@ extension DurableControlPlane {
   }
 
   /// Not for use outside this package.
-  public var _parts: _PlaneParts { _PlaneParts(settler: unsettled, ownFeed: feed) }
+  public var _parts: _PlaneParts {
+    _PlaneParts(settler: unsettled, ownFeed: feed, numbers: numbers)
+  }
 
   /// The changes at `index` and after it, in order, as they are applied.
   ///
@@ -288,11 +301,24 @@ extension DurableControlPlane {
     try await queue.ask { .compact($0) }.index
   }
 
+  /// In a `CrashTest`, whose clock stands still: moves that clock ahead, and returns once the keys
+  /// are gone that expire in that time.
+  ///
+  /// - Throws: `Refusals.invalidArgument` on a real directory, whose keys must not go early.
+  public func advanceTime(by time: Duration) async throws(ClusterError) {
+    guard expirer.clock.standsStill else {
+      throw Refusals.invalidArgument(
+        "only a control plane in a CrashTest or in memory can skip time")
+    }
+    await expirer.advanceTime(by: time)
+  }
+
   /// Refuses new writes, finishes the accepted ones, renews the spare snapshot, and closes.
   ///
   /// Returns once another process can open the directory. Reads still work afterwards. Another call
   /// does nothing.
   public func close() async {
+    expirer.stop()
     backups?.cancel()
     queue.close()
     await ending.wait()

@@ -23,6 +23,12 @@ public struct Limits: Sendable {
   public static let metadataKeyLength = ByteCount(1_024)
   /// The length of a value of the engine's metadata.
   public static let metadataValueLength = ByteCount.mebibytes(1)
+  /// How far the keys of holds may exceed the room, so that a sweeper can run in a full store.
+  package static let holdReserve = ByteCount.kibibytes(256)
+  /// The most sequences. None can be deleted.
+  package static let sequences = 65_536
+  /// The most numbers that one command reserves.
+  package static let numbersPerBlock = 1 << 20
   /// All metadata of a cluster, until `setMetadataRoom` changes it: keys, values, and 128 bytes for
   /// each entry.
   public static let metadataLength = ByteCount.mebibytes(256)

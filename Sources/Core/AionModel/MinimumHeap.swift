@@ -1,7 +1,10 @@
 /// A binary heap that gives its least element first.
 @usableFromInline
 package struct MinimumHeap<Element: Comparable> {
-  @usableFromInline var elements: [Element] = []
+  /// The least is the first, and the others are in no order.
+  @usableFromInline package var elements: [Element] = []
+
+  @inlinable package var count: Int { elements.count }
 
   @inlinable
   package init() {}
@@ -53,3 +56,5 @@ package struct MinimumHeap<Element: Comparable> {
     }
   }
 }
+
+extension MinimumHeap: Sendable where Element: Sendable {}

@@ -123,8 +123,9 @@ struct ClaimKeyTests {
     }
     let first = try change(sequence: 1)
     #expect(first.canBeFollowed(knowing: 6, in: state.snapshot))
-    #expect(first.readable(at: 6).batch.levels.known <= 6)
-    let fits = cache.apply(first.readable(at: 6))
+    let readable = try #require(first.readable(at: 6, in: 7))
+    #expect(readable.batch.levels.known <= 6)
+    let fits = cache.apply(readable)
     #expect(fits)
     #expect(try !change(sequence: 2).canBeFollowed(knowing: 6, in: state.snapshot))
   }

@@ -16,14 +16,15 @@ struct CommandFieldsTests {
   func outcomes() {
     let outcomes: [CommandOutcome] = [
       .began(1), .allocated(2), .decided(3), .opened(4), .createdTable(CommandRow.key.table),
-      .split(CommandRow.key),
+      .split(CommandRow.key), .sum(-5), .reserved(first: 6), .skipped, .usedReserve,
     ]
     #expect(
       outcomes.map(\.fields.description) == [
         #"{"kind":"began","txn":1}"#, #"{"kind":"allocated","value":2}"#,
         #"{"kind":"decided","value":3}"#, #"{"kind":"opened","session":4}"#,
         #"{"kind":"createdTable","table":"1/16384"}"#,
-        #"{"kind":"split","shard":"1/16384/shard-7"}"#,
+        #"{"kind":"split","shard":"1/16384/shard-7"}"#, #"{"kind":"sum","value":-5}"#,
+        #"{"kind":"reserved","first":6}"#, #"{"kind":"skipped"}"#, #"{"kind":"usedReserve"}"#,
       ])
     let created = CommandOutcome.created(.defaultBootstrap(owner: "ada")).fields.description
     #expect(created.hasPrefix(#"{"kind":"created","database":1,"name":"default","owner":"ada","#))

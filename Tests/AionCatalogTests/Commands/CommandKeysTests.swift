@@ -19,18 +19,23 @@ struct CommandKeysTests {
       for key in [before, after].flatMap({ $0.metadataRecords.elements.map(\.key) }) {
         let entry = after.metadata(key.bytes, in: key.database)
         guard entry != before.metadata(key.bytes, in: key.database) else { continue }
-        try #require(Self.foretells(command.keys, key, becomes: entry?.value), context)
+        let old = before.metadataValue(of: key)
+        try #require(Self.foretells(command.keys, key, from: old, to: entry?.value), context)
       }
     }
   }
 
   private static func foretells(
-    _ declared: CommandKeys, _ key: MetadataKey, becomes value: [UInt8]?
+    _ declared: CommandKeys, _ key: MetadataKey, from old: [UInt8]?, to value: [UInt8]?
   ) -> Bool {
     switch declared {
-    case .bookkeeping, .catalog, .reads, .purgesDatabase: false
-    case .writes(.put(let own, let written, _)): own == key && written == value
-    case .writes(.delete(let own, _)): own == key && value == nil
+    case .bookkeeping, .catalog, .reads, .purgesDatabase, .drawsNumbers, .writes(.renew): false
+    case .writes(.put(let own, let written, _)), .writes(.putExpiring(let own, let written, _, _)):
+      own == key && written == value
+    case .writes(.add(let addition)):
+      addition.key == key && value != nil && (try? addition.sum(to: old))?.json == value
+    case .writes(.delete(let own, _)), .writes(.expire(let own)): own == key && value == nil
+    case .writes(.deleteRange(let range)): range.contains(key) && value == nil
     case .writes(.deleteAll(let prefix)): key.starts(with: prefix) && value == nil
     case .dropsDatabase(let id): key.database == id && value == nil
     case .undropsDatabase(let id): key.database == id && value != nil

@@ -140,8 +140,9 @@ struct HiddenKeyTests {
     }
     let drop = try change(.dropHidingKeys(2))
     #expect(drop.canBeFollowed(knowing: 6, in: machine.snapshot))
-    #expect(drop.readable(at: 6).batch.commands == [.dropKeeping(.database(2))])
-    let fits = cache.apply(drop.readable(at: 6))
+    let readable = try #require(drop.readable(at: 6, in: 7))
+    #expect(readable.batch.commands == [.dropKeeping(.database(2))])
+    let fits = cache.apply(readable)
     #expect(fits)
     #expect(try machine.snapshot.fetched(at: 6).hiddenKeys.isEmpty)
     #expect(try !change(.undrop(.database(2))).canBeFollowed(knowing: 6, in: machine.snapshot))

@@ -41,12 +41,31 @@ struct OutcomeWireTests {
       outcomes: [
         .done, .created(database), .done, .began(0), .allocated(0), .decided(5), .opened(300),
         .createdTable(CommandRow.key.table), .createdTable(TableKey(database: 0, relation: 0)),
-        .split(CommandRow.key), .done,
+        .sum(0), .sum(.min), .split(CommandRow.key), .reserved(first: 0), .reserved(first: .max),
+        .skipped, .usedReserve, .done,
       ], hasChanges: true)
     #expect(try roundTrip(.success(applied), inWords: true) == .success(applied))
     let idle = Applied(
       index: 1, catalogVersion: 0, placementEpoch: 0, outcomes: [], hasChanges: false)
     #expect(try roundTrip(.success(idle), inWords: true) == .success(idle))
+  }
+
+  @Test("The outcomes of level 7 are in a field that release 0.7.0 skips")
+  func skippedByPreviousRelease() throws {
+    let applied = Applied(
+      index: 9, catalogVersion: 0, placementEpoch: 0,
+      outcomes: [.sum(1), .reserved(first: 2), .skipped, .usedReserve], hasChanges: true)
+    let numbers = try WireReader.reading(encoded(.success(applied), inWords: false)) { reader in
+      let outer = try #require(try reader.next())
+      var nested = try reader.message(outer)
+      var numbers: [UInt32] = []
+      while let field = try nested.next() {
+        numbers.append(field.number)
+        try nested.skip(field)
+      }
+      return numbers
+    }
+    #expect(numbers == [1, 4, 5, 8, 8, 8, 8])
   }
 
   @Test("A long batch that is simply done takes a few bytes")
@@ -148,7 +167,8 @@ struct OutcomeWireTests {
       index: 900, catalogVersion: 900, placementEpoch: 12,
       outcomes: [
         .done, .created(.defaultBootstrap(owner: "o")), .began(1), .allocated(2), .decided(3),
-        .opened(4), .createdTable(CommandRow.key.table), .split(CommandRow.key),
+        .opened(4), .createdTable(CommandRow.key.table), .split(CommandRow.key), .sum(-5),
+        .reserved(first: 0), .skipped, .usedReserve,
       ], hasChanges: true)
     var writer = WireWriter()
     Change(at: 9, batch: CommandBatch(.openSession), outcome: .failure(.outcomeUnknown))

@@ -36,7 +36,8 @@ struct KeyRightsTests {
     #expect(
       Set(allowed.map(\.kind)) == [
         "putMetadata", "deleteMetadata", "deleteMetadataPrefix", "check", "openSession",
-        "applyOnce",
+        "applyOnce", "putExpiring", "renewMetadata", "addToMetadata", "deleteMetadataRange",
+        "reserveNumbers",
       ])
   }
 

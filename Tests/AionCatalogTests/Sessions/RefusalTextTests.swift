@@ -24,7 +24,7 @@ struct RefusalTextTests {
   }
 
   /// The texts stand here once more, because no release may change them.
-  static let samples = plainSamples + hostedSamples
+  static let samples = plainSamples + hostedSamples + keySamples
 
   private static let plainSamples = [
     Sample(
@@ -133,6 +133,48 @@ struct RefusalTextTests {
       "conditionFailed", "ZA026", .check(.metadata([0x6B], hasIndex: 9)),
       #"the condition that metadata "k" has index 9 does not hold; read it again"#,
       after: .raiseFeatureLevel(to: 5)),
+  ]
+
+  private static let keySamples = [
+    sample(
+      "invalidValue", "22P02", .addToMetadata([0x6B], amount: 1),
+      #"invalid value: metadata "k" is no integer, so nothing can be added to it"#,
+      after: .raiseFeatureLevel(to: 7), .putMetadata([0x6B], value: [])),
+    sample(
+      "boundPassed", "ZA143", .addToMetadata([0x6B], amount: 3, in: 2, atMost: 2),
+      #"metadata "k" of database 2 would become 3, which is above its bound of 2"#,
+      after: .raiseFeatureLevel(to: 7)),
+    sample(
+      "boundPassed", "ZA143", .addToMetadata([0x6B], amount: -1, atLeast: 0),
+      #"metadata "k" would become -1, which is below its bound of 0"#,
+      after: .raiseFeatureLevel(to: 7)),
+    sample(
+      "overflow", "ZA144", .addToMetadata([0x6B], amount: .max),
+      #"metadata "k" is 1, and the sum with 9223372036854775807 does not fit into 64 bits"#,
+      after: .raiseFeatureLevel(to: 7), .addToMetadata([0x6B], amount: 1)),
+    sample(
+      "sequenceTooFar", "ZA145", .reserveNumbers([0x73], count: 1, first: 1 << 41),
+      #"the sequence "s" is at 2199023255552, and must stay below 1099511627776, where a restore "#
+        + "would go on now. That limit rises by a million each second; wait, name a lower first "
+        + "number, or set the clock right", after: .raiseFeatureLevel(to: 7)),
+    sample(
+      "invalidArgument", "ZA003", .putExpiring([0x6B], value: [], expiry: .after(.zero)),
+      "a TTL is from 1 ms to 100 years, not 0 ms", after: .raiseFeatureLevel(to: 7)),
+    sample(
+      "invalidArgument", "ZA003", .putExpiring([0x6B], value: [], expiry: .after(.seconds(1))),
+      "an expiry has either a deadline, or a TTL for its renewals",
+      after: .raiseFeatureLevel(to: 7)),
+    sample(
+      "invalidArgument", "ZA003", .renewMetadata([0x6B], expecting: 1),
+      #"metadata "k" was not put as a key that is renewed"#,
+      after: .raiseFeatureLevel(to: 7), .putMetadata([0x6B], value: [])),
+    sample(
+      "invalidArgument", "ZA003", .deleteMetadataRange(from: [], before: nil),
+      "the range has no bound, and would delete all keys", after: .raiseFeatureLevel(to: 7)),
+    sample(
+      "invalidArgument", "ZA003", .reserveNumbers([0x73], count: 0),
+      "a sequence begins at 0 or above, and gives 1 to 1048576 numbers at once",
+      after: .raiseFeatureLevel(to: 7)),
   ]
 
   private static let hosts = Machine.shop + ["a", "b", "c"].flatMap { Command.host($0) }
@@ -262,7 +304,8 @@ struct RefusalTextTests {
     "AionCatalog/Backup/CatalogBackup.swift",
     "AionCatalog/Backup/ClusterSnapshot+Refounding.swift",
     "AionCatalog/Backup/DatabaseRestoration.swift",
-    "AionCatalog/Watching/MetadataFollower.swift",
+    "AionCatalog/Commands/Metadata/SetMetadataRoom.swift",
+    "AionCatalog/Watching/LogOfClient.swift", "AionCatalog/Watching/MetadataFollower.swift",
     "AionCatalog/Encoding/ClusterError+Decoding.swift",
     "AionCatalog/Review/Lookalikes.swift", "AionCatalog/Planes/ClusterError+Embedded.swift",
     "AionCatalog/Planes/CommandProposer+Restoring.swift", "AionCatalog/Review/KeyRights.swift",

@@ -15,7 +15,7 @@ struct CommandGenerator {
     var generator = CommandGenerator(seed: seed)
     let kinds = ClusterSnapshot.recordKinds
     while generator.batches < 5_000,
-      kinds.dropLast(9).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
+      kinds.dropLast(11).contains(where: { $0.count(in: generator.state.snapshot) == 0 })
         || generator.batches < 600
     {
       _ = generator.batch()
@@ -44,6 +44,10 @@ struct CommandGenerator {
     let hidden = state.snapshot.lastDatabaseID
     state.rehearse(
       CommandBatch([.putMetadata([1], value: [2], in: hidden), .dropHidingKeys(hidden)]))
+    state.rehearse(
+      CommandBatch([
+        .putExpiring([1], value: [2], expiry: .at(.distant)), .reserveNumbers([1], count: 3),
+      ]))
     return state.snapshot
   }
 

@@ -16,7 +16,8 @@ struct CommandRow: Sendable {
 
   static let all = [
     databases, roles, nodes, shards, transactions, group, tables, checked, policies, metadata,
-    hosted, [once], copies, conditions, [room, claim, hidingDrop],
+    hosted, [once], copies, conditions, [room, claim, hidingDrop], expiries,
+    [addition, rangeDeletion, reservation],
   ].flatMap(\.self)
   static let commands = all.flatMap(\.samples).map(\.command)
 

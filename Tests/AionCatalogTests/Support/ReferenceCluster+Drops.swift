@@ -5,13 +5,15 @@ import AionModel
 struct ReferenceDrop {
   let before: ReferenceCluster
   let index: UInt64
+  /// Only hidden keys keep their expiries.
+  let hidesKeys: Bool
 }
 
 extension ReferenceCluster {
   mutating func applyToDrops(_ command: Command, at index: UInt64) throws(ClusterError) {
     let level: FeatureLevel = if case .dropHidingKeys = command { 7 } else { 3 }
     if featureLevel < level { throw .needsFeatureLevel(level, current: featureLevel) }
-    let drop = ReferenceDrop(before: self, index: index)
+    let drop = ReferenceDrop(before: self, index: index, hidesKeys: level == 7)
     switch command {
     case .dropKeeping(.table(let key), _):
       _ = try apply(.dropTable(key), at: index)
@@ -82,7 +84,7 @@ extension ReferenceCluster {
       replace(shard) { _ in PlacementEpoch(index) }
     }
     for entry in old.extras.metadata where entry.database == id {
-      _ = try apply(.putMetadata(entry.key, value: entry.value, in: id), at: index)
+      try store(entry.value, at: entry.key, in: id, index: index)
     }
   }
 

@@ -8,8 +8,12 @@ struct ReferenceExtras: Equatable {
   var policies: [String: PlacementPolicy] = [:]
   var attached: [PolicyTarget: String] = [:]
   var attributes: [NodeID: [String: String]] = [:]
-  /// In the order of databases and keys.
+  /// In the order of databases and keys, and without their expiries.
   var metadata: [MetadataEntry] = []
+  /// Also those of hidden keys.
+  var expiries: [MetadataKey: ReferenceExpiry] = [:]
+  /// The next number of each sequence.
+  var sequences: [[UInt8]: Int] = [:]
   var starts: [TxnID: TxnStart] = [:]
   var isPaused = false
   var room = 256 << 20
@@ -28,7 +32,13 @@ extension ReferenceExtras {
       let pairs = snapshot.attributes(of: node).map { ($0.key, $0.value) }
       attributes[node] = Dictionary(uniqueKeysWithValues: pairs)
     }
-    metadata = snapshot.metadataRecords.elements.map(\.value.record.entry)
+    metadata = snapshot.metadataRecords.elements.map(\.value.record.entry).map {
+      MetadataEntry(database: $0.database, key: $0.key, value: $0.value, index: $0.index)
+    }
+    for (key, stored) in snapshot.expiries.elements {
+      expiries[key] = ReferenceExpiry(expiry: stored.record.expiry, since: stored.record.since)
+    }
+    for (name, stored) in snapshot.sequences.elements { sequences[name.bytes] = stored.record.next }
     for (txn, _) in snapshot.txnStarts.elements { starts[txn] = snapshot.start(of: txn) }
     barred = Set(snapshot.cluster.barredNodes)
     isPaused = snapshot.isMaintenancePaused
@@ -69,12 +79,8 @@ extension ReferenceCluster {
       extras.attributes[node] = own.isEmpty ? nil : own
     case .setMaintenancePaused(let isPaused): extras.isPaused = isPaused
     case .putMetadata(let key, let value, let database, let expected):
-      try removeMetadata(key, database, expected)
-      extras.metadata.append(
-        MetadataEntry(database: database, key: key, value: value, index: LogIndex(index)))
-      extras.metadata.sort {
-        ($0.database, $0.key.hexadecimal) < ($1.database, $1.key.hexadecimal)
-      }
+      try store(value, at: key, in: database, expecting: expected, index: index)
+      extras.expiries[MetadataKey(database: database, bytes: key)] = nil
     case .deleteMetadata(let key, let database, let expected):
       try removeMetadata(key, database, expected)
     default: Issue.record("ReferenceCluster lacks the rules of \(command.kind)")
@@ -119,7 +125,30 @@ extension ReferenceCluster {
     return names.first.flatMap { extras.policies[$0.lowercased()] }
   }
 
+  /// Leaves the key's expiry as it is.
+  mutating func store(
+    _ value: [UInt8], at key: [UInt8], in database: DatabaseID, expecting expected: LogIndex? = nil,
+    index: UInt64, reserve: Int = 0
+  ) throws(ClusterError) {
+    try removeMetadata(key, database, expected)
+    extras.metadata.append(
+      MetadataEntry(database: database, key: key, value: value, index: LogIndex(index)))
+    extras.metadata.sort { ($0.database, $0.key.hexadecimal) < ($1.database, $1.key.hexadecimal) }
+    if usedRoom > extras.room + reserve {
+      throw Refusals.overLimit(("bytes of all metadata", usedRoom, extras.room + reserve))
+    }
+  }
+
+  var usedRoom: Int { extras.metadata.reduce(0) { $0 + $1.key.count + $1.value.count + 128 } }
+
   private mutating func removeMetadata(
+    _ key: [UInt8], _ database: DatabaseID, _ expected: LogIndex?
+  ) throws(ClusterError) {
+    try checkKey(key, database, expected)
+    extras.metadata.removeAll { $0.database == database && $0.key == key }
+  }
+
+  func checkKey(
     _ key: [UInt8], _ database: DatabaseID, _ expected: LogIndex?
   ) throws(ClusterError) {
     if key.isEmpty { throw Refusals.invalidArgument("the key is empty") }
@@ -130,7 +159,6 @@ extension ReferenceCluster {
         "metadata \"\(key.escaped)\"" + (database == 0 ? "" : " of database \(database)")
       throw Refusals.changedSince((subject, expected, current))
     }
-    extras.metadata.removeAll { $0.database == database && $0.key == key }
   }
 
   func spelling(ofPolicy name: String?) throws(ClusterError) -> String? {

@@ -64,6 +64,9 @@ extension ReferenceCluster {
       extras.room = room.bytes
     case .dropKeeping, .dropHidingKeys, .undrop, .purge, .barNode:
       try applyToDrops(command, at: index)
+    case .putExpiring, .renewMetadata, .expireMetadata, .addToMetadata, .deleteMetadataRange,
+      .reserveNumbers:
+      return try applyToKeys(command, at: index)
     default:
       if featureLevel < 2 { throw .needsFeatureLevel(2, current: featureLevel) }
       return try applyToTables(command, at: index)

@@ -93,6 +93,7 @@ struct ReferenceCluster {
         self = before
         return .failure(error)
       }
+      forgetExpiriesWithoutKey()
       if databases != step.databases || roles != step.roles
         || shards.map(\.key) != step.shards.map(\.key) || tables != step.tables
       {

@@ -102,8 +102,11 @@ struct WatchedCopyTests {
         })
       for key in state.metadata(prefix: [], in: id).entries.map(\.key) {
         for prefix in (0...key.count).map({ Array(key.prefix($0)) }) {
+          // An edit has no expiry.
           let whole = copy(.metadata(prefix: prefix, in: id)) {
-            $0.metadata(prefix: prefix, in: id).entries
+            $0.metadata(prefix: prefix, in: id).entries.map {
+              MetadataEntry(database: id, key: $0.key, value: $0.value, index: $0.index)
+            }
           }
           all += [whole, Copy(interest: .entries(prefix: prefix, id), list: whole.list)]
         }

@@ -4,7 +4,9 @@ struct BannedTokenRule: Rule {
 
   func findings(in file: SourceFile) -> [Finding] {
     tokens.flatMap { token -> [Finding] in
-      guard applies(token, to: file) else { return [] }
+      guard applies(token, to: file), !token.exceptions.contains(where: file.path.hasSuffix) else {
+        return []
+      }
       let view = token.view == .code ? file.code : file.comments
       return view.indices.compactMap { line in
         guard view[line].contains(anyOf: token.clues),

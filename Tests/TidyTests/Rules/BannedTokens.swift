@@ -20,6 +20,8 @@ struct BannedToken {
   var view = View.code
   /// Whether a comment on the line above that gives a reason makes it acceptable.
   var isExcusedByReason = false
+  /// The files in which it is allowed, by the ends of their paths.
+  var exceptions: [String] = []
   var instead: String
 
   static var table: [BannedToken] { general + aboutFiles }
@@ -48,6 +50,8 @@ struct BannedToken {
         pattern:
           #/\b(?:Date|WallTime|DispatchTime|\w*[Cc]lock(?:\(\))?|Instant)\.now\b|[=(,:]\s*\.now\b/#,
         place: .deterministicModules,
+        // The control plane in memory expires its keys by itself. No simulation runs that one.
+        exceptions: ["AionCatalog/Expiry/KeyClock.swift"],
         instead: "take a WallTime or a tick as an argument"),
       BannedToken(
         clues: [".random", ".shuffle", "SystemRandom"],

@@ -27,8 +27,7 @@ extension ClusterSnapshot {
     at now: WallTime, lastWrite: WallTime?
   ) throws(ClusterError) -> ClusterSnapshot {
     let seconds = max(0, now.nanosecondsSince1970 / 1_000_000_000)
-    let counted = applied.isOfRestoredLog ? seconds : max(0, seconds - Self.secondsTo2025)
-    let start = LogIndex(UInt64(counted) << 20)
+    let start = applied.skipping(to: now)
     guard start > applied, start.mayEndSkip, lastWrite ?? now <= now else {
       throw Refusals.clockBehindCopy(now)
     }
@@ -77,6 +76,13 @@ extension TimelineID {
 }
 
 extension LogIndex {
+  /// Where a copy of a log at this index goes on at that time. A restore begins there or above.
+  func skipping(to now: WallTime) -> LogIndex {
+    let seconds = now.nanosecondsSince1970 / 1_000_000_000
+    let counted = isOfRestoredLog ? seconds : seconds - ClusterSnapshot.secondsTo2025
+    return LogIndex(UInt64(Swift.max(0, counted)) << 20)
+  }
+
   /// Whether a skip can end at this index: it is the first of a second, and beyond all counting.
   ///
   /// A log that was never restored counts those seconds from 2025, and not from 1970. That keeps it

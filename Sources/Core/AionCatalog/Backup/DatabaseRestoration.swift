@@ -116,6 +116,12 @@ public struct DatabaseRestoration: Sendable {
       shards.append(placed)
       contents[place] = .upsertShard(placed)
     }
+    for case (let place, .putMetadata(let key, let value, let id, _)) in contents.enumerated() {
+      guard let expiry = backup.snapshot.expiry(of: MetadataKey(database: oldID, bytes: key)) else {
+        continue
+      }
+      contents[place] = .putExpiring(key, value: value, in: id, expiry: expiry.forCopy)
+    }
     self.shards = shards
     self.contents = contents.withTables(of: backup.snapshot, in: oldID, for: current)
     if var lost = filter.lost.first {

@@ -47,6 +47,14 @@ public enum CommandOutcome: Hashable, Sendable {
   indirect case createdTable(TableKey)
   /// The new shard of a split.
   indirect case split(ShardKey)
+  /// The value of the key after an addition.
+  case sum(Int)
+  /// The lowest of the numbers that were reserved.
+  case reserved(first: Int)
+  /// The key has not expired, because it was written or renewed meanwhile.
+  case skipped
+  /// The key of a hold was put, although the store is full.
+  case usedReserve
 }
 
 /// The result of a batch: all its commands were applied, or the whole batch was refused.

@@ -179,6 +179,25 @@ public enum Command: Hashable, Sendable {
   /// What a control plane logs for `dropKeeping` of a database. Its time does not depend on the
   /// number of keys, and it is refused if dropped databases would keep more than the room.
   indirect case dropHidingKeys(DatabaseID, until: WallTime? = nil)
+  /// As `putMetadata`, and gives the key this expiry. With nil, the key keeps the one that it has.
+  indirect case putExpiring(
+    [UInt8], value: [UInt8], in: DatabaseID = .cluster, expecting: LogIndex? = nil,
+    expiry: KeyExpiry?)
+  /// Renews a key that was put with `KeyExpiry.unlessRenewed`, if it still has this index.
+  indirect case renewMetadata([UInt8], in: DatabaseID = .cluster, expecting: LogIndex)
+  /// The leader's deletion of a key. It is skipped unless the key's expiry was set or last renewed
+  /// by the entry `since`.
+  indirect case expireMetadata([UInt8], in: DatabaseID, since: LogIndex)
+  /// Adds to the integer of a key, which counts as 0 if it does not exist. Only a key that it
+  /// creates gets the expiry.
+  indirect case addToMetadata(
+    [UInt8], amount: Int, in: DatabaseID = .cluster, atLeast: Int? = nil, atMost: Int? = nil,
+    expiry: KeyExpiry? = nil)
+  /// Removes the keys from one key up to another, without that one. Nil means no upper bound.
+  indirect case deleteMetadataRange(from: [UInt8], before: [UInt8]?, in: DatabaseID = .cluster)
+  /// Reserves numbers of the sequence with this name, none of them below `first`. The control plane
+  /// fills in the time.
+  indirect case reserveNumbers([UInt8], count: Int, first: Int = 1, at: WallTime? = nil)
 }
 
 extension Command {
@@ -295,6 +314,26 @@ extension Command {
         ClaimKey(key: key, fingerprint: fingerprint, owner: owner, expiredThrough: index), &target)
     case .dropHidingKeys(let id, let until):
       try Visitor.visit(DropHidingKeys(id: id, until: until), &target)
+    case .putExpiring(let key, let value, let id, let index, let expiry):
+      try Visitor.visit(
+        PutExpiring(
+          put: PutMetadata(target: .init(key, in: id, expecting: index), value: value),
+          expiry: expiry), &target)
+    case .renewMetadata(let key, let id, let index):
+      try Visitor.visit(
+        RenewMetadata(key: .init(database: id, bytes: key), expected: index), &target)
+    case .expireMetadata(let key, let id, let since):
+      try Visitor.visit(ExpireMetadata(key: .init(database: id, bytes: key), since: since), &target)
+    case .addToMetadata(let key, let amount, let id, let least, let most, let expiry):
+      try Visitor.visit(
+        Addition(
+          key: .init(database: id, bytes: key), amount: amount, least: least, most: most,
+          expiry: expiry), &target)
+    case .deleteMetadataRange(let start, let end, let id):
+      try Visitor.visit(
+        DeleteMetadataRange(range: .init(in: id, from: start, before: end)), &target)
+    case .reserveNumbers(let name, let count, let first, let time):
+      try Visitor.visit(ReserveNumbers(name: name, count: count, first: first, time: time), &target)
     }
   }
 
@@ -316,6 +355,7 @@ extension Command {
     ConfirmRestore.decoder, ApplyOnce.decoder, DropKeeping.decoder, Undrop.decoder, Purge.decoder,
     RebuildCopy.decoder, BarNode.decoder, Reconcile.decoder, CheckCondition.decoder,
     DeleteMetadataPrefix.decoder, OpenRandomSession.decoder, SetMetadataRoom.decoder,
-    ClaimKey.decoder, DropHidingKeys.decoder,
+    ClaimKey.decoder, DropHidingKeys.decoder, PutExpiring.decoder, RenewMetadata.decoder,
+    ExpireMetadata.decoder, Addition.decoder, DeleteMetadataRange.decoder, ReserveNumbers.decoder,
   ]
 }

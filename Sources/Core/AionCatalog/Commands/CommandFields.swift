@@ -41,6 +41,10 @@ extension CommandOutcome {
     case .opened(let session): JSONValue(kind: "opened", fields: ["session": .identity(session)])
     case .createdTable(let key): JSONValue(kind: "createdTable", fields: ["table": .described(key)])
     case .split(let key): JSONValue(kind: "split", fields: ["shard": .described(key)])
+    case .sum(let sum): JSONValue(kind: "sum", fields: ["value": .number(Int64(sum))])
+    case .reserved(let first): JSONValue(kind: "reserved", fields: ["first": .number(Int64(first))])
+    case .skipped: JSONValue(kind: "skipped", fields: [:])
+    case .usedReserve: JSONValue(kind: "usedReserve", fields: [:])
     }
   }
 }

@@ -25,6 +25,9 @@ package enum CommandKeys: Hashable, Sendable {
   case undropsDatabase(DatabaseID)
   /// As `catalog`, and the keys that this dropped database has kept are deleted.
   case purgesDatabase(DatabaseID)
+  /// It changes only the sequence with this name, which no read shows. It needs the right to write
+  /// a key of that name.
+  case drawsNumbers(MetadataKey)
 }
 
 /// A change of keys. Settling and rights need only its `span`.
@@ -37,11 +40,25 @@ package enum KeyWrite: Hashable, Sendable {
   case put(MetadataKey, value: [UInt8], expecting: LogIndex?)
   case delete(MetadataKey, expecting: LogIndex?)
   case deleteAll(under: MetadataKey)
+  /// Also refused for a wrong expiry. Nil keeps the expiry that the key has.
+  case putExpiring(MetadataKey, value: [UInt8], expecting: LogIndex?, KeyExpiry?)
+  /// Also refused for a key that needs no renewal.
+  case renew(MetadataKey, expecting: LogIndex)
+  /// It may be skipped, and is never refused.
+  case expire(MetadataKey)
+  /// Also refused for a wrong expiry, and as `Addition.sum` says.
+  case add(Addition)
+  /// Also refused without a bound.
+  case deleteRange(MetadataRange)
 
   /// No key outside of it changes.
   package var span: KeySpan {
     switch self {
-    case .put(let key, _, _), .delete(let key, _): .key(key)
+    case .put(let key, _, _), .delete(let key, _), .putExpiring(let key, _, _, _),
+      .renew(let key, _), .expire(let key):
+      .key(key)
+    case .add(let addition): .key(addition.key)
+    case .deleteRange(let range): .range(range)
     case .deleteAll(let prefix): .prefix(prefix)
     }
   }

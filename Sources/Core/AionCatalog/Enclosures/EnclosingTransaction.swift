@@ -64,10 +64,13 @@ extension CommandBatch {
 extension Command {
   fileprivate var callOfEdit: String {
     switch keys {
-    case .writes(.put): return "edit.put"
-    case .writes(.delete): return "edit.delete"
-    case .writes(.deleteAll): return "edit.deleteAll"
-    case .bookkeeping, .catalog, .reads, .dropsDatabase, .undropsDatabase, .purgesDatabase:
+    case .writes(.put), .writes(.putExpiring): return "edit.put"
+    case .writes(.delete), .writes(.expire): return "edit.delete"
+    case .writes(.deleteAll), .writes(.deleteRange): return "edit.deleteAll"
+    case .writes(.add): return "edit.add"
+    case .drawsNumbers: return "edit.next"
+    case .writes(.renew), .bookkeeping, .catalog, .reads, .dropsDatabase, .undropsDatabase,
+      .purgesDatabase:
       if case .createDatabase = self { return "edit.createDatabase" }
       if case .createTable = self { return "edit.createTable" }
       return "edit.apply(.\(kind)(…))"

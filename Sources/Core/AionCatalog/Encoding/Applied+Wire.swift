@@ -11,7 +11,9 @@ extension Applied {
     writer.bool(4, hasChanges)
     writer.varint(5, UInt64(outcomes.count))
     for (place, outcome) in outcomes.enumerated() where outcome != .done {
-      writer.message(6) { outcome.encode(into: &$0, place: place) }
+      // Release 0.7.0 reads the outcomes in a state's sessions, and refuses one that it does not
+      // know. So these are in a field that it skips.
+      writer.message(outcome.isOfKeys ? 8 : 6) { outcome.encode(into: &$0, place: place) }
     }
     for warning in warnings { writer.string(7, warning) }
   }
@@ -34,7 +36,7 @@ extension Applied {
       }
     }
     while let field = try start.next() {
-      guard field.number == 6 else {
+      guard field.number == 6 || field.number == 8 else {
         try start.skip(field)
         continue
       }
@@ -47,6 +49,13 @@ extension Applied {
 }
 
 extension CommandOutcome {
+  var isOfKeys: Bool {
+    switch self {
+    case .done, .created, .began, .allocated, .decided, .opened, .createdTable, .split: false
+    case .sum, .reserved, .skipped, .usedReserve: true
+    }
+  }
+
   fileprivate func encode(into writer: inout WireWriter, place: Int) {
     writer.varint(1, UInt64(place))
     switch self {
@@ -58,6 +67,10 @@ extension CommandOutcome {
     case .opened(let session): writer.alwaysVarint(6, session.rawValue)
     case .createdTable(let key): writer.message(7) { key.encode(into: &$0) }
     case .split(let key): writer.message(8) { key.encode(into: &$0) }
+    case .sum(let sum): writer.alwaysSint(9, Int64(sum))
+    case .reserved(let first): writer.alwaysSint(10, Int64(first))
+    case .skipped: writer.bool(11, true)
+    case .usedReserve: writer.bool(12, true)
     }
   }
 
@@ -78,6 +91,11 @@ extension CommandOutcome {
       case 6: outcome = .opened(SessionID(try reader.uint64(field)))
       case 7: outcome = .createdTable(try ShardKey.read(field, from: &reader).table)
       case 8: outcome = .split(try ShardKey.read(field, from: &reader))
+      case 9: outcome = .sum(Int(try reader.sint(field)))
+      case 10: outcome = .reserved(first: Int(try reader.sint(field)))
+      case 11, 12:
+        try reader.skip(field)
+        outcome = field.number == 11 ? .skipped : .usedReserve
       default: try reader.skip(field)
       }
     }

@@ -11,7 +11,7 @@ public import AionModel
 /// A type that has these requirements and conforms to a contract (`MetadataWriter`,
 /// `ClusterCatalog`, `TxnCoordinator`, …) gets the contract's methods from the extensions in this
 /// folder.
-public protocol CommandProposer: Sendable {
+public protocol CommandProposer: KeyReader {
   /// Appends the batch to the log, and returns once it is applied here. By then the entry is as
   /// durable as this log makes it: synced, and in a group committed.
   ///

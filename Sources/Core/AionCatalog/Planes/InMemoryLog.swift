@@ -9,7 +9,11 @@ import Synchronization
 public final class InMemoryLog: CommandProposer {
   private let state: Mutex<ClusterState>
   let feed: ChangeFeed
-  private let clock: @Sendable () -> WallTime
+  let numbers = NumberBlocks()
+  private let clock: KeyClock
+  private let start: LogIndex
+  /// Nil until it is needed.
+  private let ownExpirer = Mutex<Expirer?>(nil)
 
   /// - Parameters:
   ///   - snapshot: The initial state.
@@ -24,10 +28,23 @@ public final class InMemoryLog: CommandProposer {
     newest.raiseFeatureLevel(to: .newest)
     state = Mutex(newest)
     feed = ChangeFeed(after: snapshot.applied, limit: 65_536, size: Limits.metadataLength)
-    self.clock = clock
+    self.clock = KeyClock(wall: clock)
+    start = snapshot.applied.next
+    if !snapshot.expiries.isEmpty { expirer.start() }
   }
 
-  public var now: WallTime { clock() }
+  public var now: WallTime { clock.wall }
+
+  /// Not for use outside this package.
+  public var _parts: _PlaneParts { _PlaneParts(settler: nil, numbers: numbers) }
+
+  var expirer: Expirer {
+    ownExpirer.withLock { own in
+      let expirer = own ?? Expirer(of: Expiring(log: self, termStart: start), by: clock)
+      own = expirer
+      return expirer
+    }
+  }
 
   /// Applies the batch at the next index, which a refused batch uses up, too.
   public func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied {
@@ -35,8 +52,9 @@ public final class InMemoryLog: CommandProposer {
     return try fenced.write(by: write)
   }
 
-  private func write(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    try state.withLock { state throws(ClusterError) in
+  fileprivate func write(_ batch: CommandBatch) throws(ClusterError) -> Applied {
+    let batch = batch.concernsTime ? expirer.timed(batch) : batch
+    return try state.withLock { state throws(ClusterError) in
       var batch = batch
       if batch.concernsLosses(isInDoubt: { state.snapshot.mayHaveLostDecision(of: $0) }) {
         batch = batch.hidingKeys(in: state.snapshot)
@@ -69,4 +87,22 @@ public final class InMemoryLog: CommandProposer {
       Array(try feed.history.changes(from: index))
     }
   }
+}
+
+private struct Expiring: ExpiringLog {
+  weak var log: InMemoryLog?
+  let termStart: LogIndex?
+
+  var state: ClusterSnapshot { log?.snapshot() ?? ClusterSnapshot() }
+  var takesWrites: Bool { true }
+  var voters: [ReplicaID] { [1] }
+
+  func clocks(by own: KeyClock) -> VoterClocks { loneClocks(by: own) }
+
+  func expire(_ batch: CommandBatch, in _: LogIndex) throws(ClusterError) -> Applied {
+    guard let log else { throw .closed }
+    return try log.write(batch)
+  }
+
+  func noteFirstSweep(of _: LogIndex, deleted _: Int) {}
 }

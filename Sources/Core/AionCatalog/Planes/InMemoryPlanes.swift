@@ -28,6 +28,14 @@ extension InMemoryPlane {
   }
 
   package var feed: ChangeFeed { log.feed }
+
+  /// Not for use outside this package.
+  public var _parts: _PlaneParts { log._parts }
+
+  /// For tests: moves this control plane's clock ahead, and returns once the keys are gone that
+  /// expire in that time. Nothing is renewed meanwhile, so scopes and holds end as if their
+  /// processes had died.
+  public func advanceTime(by time: Duration) async { await log.expirer.advanceTime(by: time) }
 }
 
 extension InMemoryLog {

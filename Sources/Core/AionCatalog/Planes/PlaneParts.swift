@@ -3,8 +3,11 @@ public struct _PlaneParts: Sendable {
   let settler: (any Settler)?
   /// Set only if the log is in this process, so that no server has to be looked for.
   package let ownFeed: ChangeFeed?
+  /// Nil for a program's own type, which then reserves each number by itself.
+  package let numbers: NumberBlocks?
 
-  package init(settler: (any Settler)?, ownFeed: ChangeFeed? = nil) {
+  package init(settler: (any Settler)?, ownFeed: ChangeFeed? = nil, numbers: NumberBlocks? = nil) {
+    self.numbers = numbers
     self.settler = settler
     self.ownFeed = ownFeed
   }

@@ -22,6 +22,9 @@ package struct CheckedRead: StateQuery {
     /// It only checks the earlier reads.
     case nothing
     case key(MetadataKey)
+    /// As many of these keys as fit into one answer, whose `counts` says how many that are. The
+    /// reader makes the conditions.
+    case keys([[UInt8]], in: DatabaseID)
     /// One page of the keys under a prefix. For a further page, `after` is the last key so far.
     case prefix(MetadataKey, after: [UInt8]?)
     /// One page of a range. The reader makes the condition, because it knows how far it has looked.
@@ -38,7 +41,7 @@ package struct CheckedRead: StateQuery {
     package var page: MetadataPage
     /// The least feature level at which the commit would be applied.
     package let level: FeatureLevel
-    /// One for each range of `Subject.counts`.
+    /// One for each range of `Subject.counts`, or one for `Subject.keys`.
     package var counts: [Int] = []
   }
 
@@ -52,6 +55,7 @@ package struct CheckedRead: StateQuery {
     switch subject {
     case .nothing: .nothing
     case .key(let key): .keys(.key(key))
+    case .keys(let keys, let database): .keys(.range(MetadataRange(around: keys, in: database)))
     case .prefix(let prefix, _): .keys(.prefix(prefix))
     case .listing(let query): query.scope
     case .counts(let ranges): ranges.first.map { .keys(.range($0)) } ?? .nothing
@@ -66,6 +70,7 @@ package struct CheckedRead: StateQuery {
     guard steps.isEmpty, conditions.count <= 64, conditions.allSatisfy(isKey) else { return false }
     return switch subject {
     case .nothing, .key: true
+    case .keys(let keys, _): keys.count <= 16
     case .counts(let ranges): ranges.count <= 1
     case .prefix, .listing, .database, .table: false
     }
@@ -89,6 +94,7 @@ package struct CheckedRead: StateQuery {
       // The transaction creates the database, so that has no entries of others.
       answer.condition = StateCondition(.database(.id(span.database), is: nil))
       if case .counts(let ranges) = subject { answer.counts = ranges.map { _ in 0 } }
+      if case .keys(let keys, _) = subject { answer.counts = [keys.count] }
       return answer
     }
     switch subject {
@@ -96,6 +102,7 @@ package struct CheckedRead: StateQuery {
     case .key(let key):
       answer.page = try MetadataQuery(key: key).answer(from: state)
       answer.condition = StateCondition(.key(key, index: answer.page.entries.first?.index ?? .zero))
+    case .keys(let keys, let database): try answer.add(keys, in: database, of: state)
     case .prefix(let prefix, let after):
       answer.page = try MetadataQuery(prefix: prefix, after: after).answer(from: state)
       if after == nil { answer.condition = template?.updated(to: state) }
@@ -108,12 +115,31 @@ package struct CheckedRead: StateQuery {
   }
 }
 
+extension CheckedRead.Answer {
+  /// With the longest value after it, an answer stays well within a frame.
+  private static var longestValues: Int { 4 << 20 }
+
+  fileprivate mutating func add(
+    _ keys: [[UInt8]], in database: DatabaseID, of state: ClusterSnapshot
+  ) throws(ClusterError) {
+    try state.requireMetadata(in: database)
+    var (count, length) = (0, 0)
+    for key in keys where length < Self.longestValues {
+      count += 1
+      guard let entry = state.metadata(key, in: database) else { continue }
+      length += entry.key.count + entry.value.count
+      page.entries.append(entry)
+    }
+    counts = [count]
+  }
+}
+
 extension CheckedRead.Subject {
   /// A condition on this subject, whose expected value means nothing. The wire names the subject by
   /// it. Nil if the subject has no field on the wire, or a field of its own.
   fileprivate var template: StateCondition? {
     switch self {
-    case .nothing, .listing, .counts: nil
+    case .nothing, .keys, .listing, .counts: nil
     case .key(let key): StateCondition(.key(key, index: .zero))
     case .prefix(let prefix, _): StateCondition(.prefix(prefix, count: 0, highest: .zero))
     case .database(let reference): StateCondition(.database(reference, is: nil))
@@ -144,6 +170,11 @@ extension CheckedRead {
     if let template = subject.template { writer.message(4) { template.encode(into: &$0) } }
     switch subject {
     case .nothing, .key, .database, .table: break
+    case .keys(let keys, let database):
+      writer.message(8) { list in
+        list.varint(1, database.rawValue)
+        for key in keys { list.alwaysBytes(2, key) }
+      }
     case .prefix(_, let after): if let after { writer.alwaysBytes(5, after) }
     case .listing(let query): writer.message(6) { query.encode(into: &$0) }
     case .counts(let ranges): for range in ranges { writer.message(7) { range.encode(into: &$0) } }
@@ -157,6 +188,7 @@ extension CheckedRead {
     var after: [UInt8]?
     var listing: RangeQuery?
     var counted: [MetadataRange] = []
+    var many: Subject?
     while let field = try reader.next() {
       switch field.number {
       case 1: conditions.append(try StateCondition(MessageFields(try reader.message(field))))
@@ -168,13 +200,20 @@ extension CheckedRead {
       case 5: after = try reader.bytes(field)
       case 6: listing = try RangeQuery(MessageFields(try reader.message(field)))
       case 7: counted.append(try MetadataRange(MessageFields(try reader.message(field))))
+      case 8: many = try Self.keys(in: MessageFields(try reader.message(field)))
       default: try reader.skip(field)
       }
       guard max(conditions.count, counted.count) <= Limits.commandsPerBatch,
         steps.count <= Self.mostSteps
       else { throw reader.outOfRange(field) }
     }
-    subject = Subject(template: template, after: after, listing: listing, counted: counted)
+    subject = many ?? Subject(template: template, after: after, listing: listing, counted: counted)
+  }
+
+  private static func keys(in list: MessageFields) throws(WireError) -> Subject {
+    let keys = try list.all(2) { field, reader throws(WireError) in try reader.bytes(field) }
+    guard keys.count <= Limits.commandsPerBatch else { throw list.reader.missing(2) }
+    return .keys(keys, in: DatabaseID(try list.number32(1)))
   }
 
   package static func encode(_ answer: Answer, into writer: inout WireWriter) {

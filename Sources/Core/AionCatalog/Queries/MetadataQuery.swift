@@ -50,18 +50,18 @@ package struct MetadataQuery: StateQuery {
   }
 
   package static func encode(_ page: MetadataPage, into writer: inout WireWriter) {
-    for entry in page.entries {
-      writer.message(1) { MetadataRecord(entry: entry).encode(into: &$0) }
-    }
+    for entry in page.entries { writer.message(1) { entry.encode(into: &$0) } }
     if let next = page.next { writer.alwaysBytes(2, next) }
     writer.varint(3, page.index.rawValue)
     if let mark = page.mark { writer.message(4) { mark.encode(into: &$0) } }
   }
 
   package static func decodeAnswer(_ answer: MessageFields) throws(WireError) -> MetadataPage {
-    let records: [MetadataRecord] = try answer.records(1)
+    let entries = try answer.messages(1).map { entry throws(WireError) in
+      try MetadataEntry(MessageFields(entry))
+    }
     var page = MetadataPage(
-      entries: records.map(\.entry), next: try answer.has(2) ? try answer.bytes(2) : nil,
+      entries: entries, next: try answer.has(2) ? try answer.bytes(2) : nil,
       index: LogIndex(try answer.number(3)))
     page.mark = try ListingMark(field: 4, of: answer)
     return page

@@ -5,11 +5,12 @@ package struct RangeListing<Element> {
   /// Nil once the listing is complete.
   package private(set) var next: RangeQuery?
   package private(set) var elements: [Element] = []
-  private let element: (MetadataEntry) throws(ClusterError) -> Element?
+  private let element: @Sendable (MetadataEntry) throws(ClusterError) -> Element?
 
   /// - Parameter element: Returns nil for an entry to leave out. Another one takes its place.
   package init(
-    of query: RangeQuery, as element: @escaping (MetadataEntry) throws(ClusterError) -> Element?
+    of query: RangeQuery,
+    as element: @escaping @Sendable (MetadataEntry) throws(ClusterError) -> Element?
   ) {
     next = query.limit > 0 ? query : nil
     self.element = element
@@ -35,3 +36,5 @@ package struct RangeListing<Element> {
     return elements
   }
 }
+
+extension RangeListing: Sendable where Element: Sendable {}

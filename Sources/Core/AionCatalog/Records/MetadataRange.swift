@@ -32,6 +32,12 @@ package struct MetadataRange: Hashable, Sendable {
     self.init(in: key.database, from: key.bytes, before: key.bytes + [0])
   }
 
+  /// The smallest range that has these keys.
+  package init(around keys: [[UInt8]], in database: DatabaseID) {
+    let (first, last) = (keys.min { $0.precedes($1) }, keys.max { $0.precedes($1) })
+    self.init(in: database, from: first ?? [], before: last.map { $0 + [0] } ?? [])
+  }
+
   /// No key is longer than the limit, so a longer bound divides the keys as this one does.
   private static func shortened(_ bound: [UInt8]) -> [UInt8] {
     let limit = Limits.metadataKeyLength.bytes

@@ -6,7 +6,15 @@ package import AionWire
 
 /// A `MetadataEntry` in the state.
 package struct MetadataRecord: StateRecord {
-  package var entry: MetadataEntry
+  /// Without the expiry, which few keys have.
+  package struct Entry: Hashable, Sendable {
+    package var database: DatabaseID
+    package var key: [UInt8]
+    package var value: [UInt8]
+    package var index: LogIndex
+  }
+
+  package var entry: Entry
 
   /// Its share of the room for metadata.
   package var length: Int { entry.key.count + entry.value.count + Self.overhead }
@@ -36,9 +44,7 @@ extension MetadataRecord {
 
   package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
     let message = try MessageFields(consuming: &reader)
-    entry = MetadataEntry(
-      database: DatabaseID(try message.number32(1)), key: try message.bytes(2),
-      value: try message.bytes(3), index: LogIndex(try message.number(4)))
+    entry = try Entry(message)
   }
 
   package var title: String { key.words }
@@ -63,7 +69,44 @@ extension MetadataRecord {
   }
 }
 
+extension MetadataRecord.Entry {
+  fileprivate init(_ message: MessageFields) throws(WireError) {
+    self.init(
+      database: DatabaseID(try message.number32(1)), key: try message.bytes(2),
+      value: try message.bytes(3), index: LogIndex(try message.number(4)))
+  }
+}
+
+// Only an answer has the expiry in this message. A snapshot has it in an `ExpiryRecord`.
+extension MetadataEntry {
+  fileprivate init(_ stored: MetadataRecord.Entry, expiry: KeyExpiry?) {
+    self.init(
+      database: stored.database, key: stored.key, value: stored.value, index: stored.index,
+      expiry: expiry)
+  }
+
+  func encode(into writer: inout WireWriter) {
+    MetadataRecord(entry: .init(database: database, key: key, value: value, index: index))
+      .encode(into: &writer)
+    if let expiry { writer.message(5) { expiry.encode(into: &$0) } }
+  }
+
+  init(_ message: MessageFields) throws(WireError) {
+    self.init(try MetadataRecord.Entry(message), expiry: try KeyExpiry(field: 5, of: message))
+  }
+}
+
 extension ClusterSnapshot {
+  /// A stored key with its expiry.
+  package func entry(of record: MetadataRecord) -> MetadataEntry {
+    MetadataEntry(record.entry, expiry: expiries.isEmpty ? nil : expiry(of: record.key))
+  }
+
+  /// Nil if the key does not exist.
+  package func metadataValue(of key: MetadataKey) -> [UInt8]? {
+    metadataRecords.read(key) { $0.record.entry.value }
+  }
+
   /// Whether entries can be stored under this id: it is the cluster's, or that of a database.
   package func hasMetadata(in database: DatabaseID) -> Bool {
     database.isCluster || databaseRecords.contains(database)
@@ -80,7 +123,7 @@ extension ClusterSnapshot {
 
   /// The entry with this key; nil if there is none.
   public func metadata(_ key: [UInt8], in database: DatabaseID = .cluster) -> MetadataEntry? {
-    metadataRecords.read(MetadataKey(database: database, bytes: key)) { $0.record.entry }
+    metadataRecords.read(MetadataKey(database: database, bytes: key)) { entry(of: $0.record) }
   }
 
   /// The entries whose keys begin with `prefix` and are above `after`.
@@ -108,7 +151,7 @@ extension ClusterSnapshot {
       }
       var record = stored.record
       if omitsValues { record.entry.value = [] }
-      page.entries.append(record.entry)
+      page.entries.append(entry(of: record))
       length += record.length
     }
     return page

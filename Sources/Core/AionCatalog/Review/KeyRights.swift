@@ -98,6 +98,9 @@ extension KeyRights {
     case .nothing, .key, .prefix, .listing, .database, .table: try check(scope: read.scope)
     // The scope has only the first range, and a client may send others that are outside of it.
     case .counts(let ranges): for range in ranges { try check(reading: range) }
+    // The scope also has the keys between them.
+    case .keys(let keys, let database):
+      for key in keys { try check(reading: MetadataKey(database: database, bytes: key)) }
     }
   }
 
@@ -157,6 +160,7 @@ extension KeyRights {
   private func check(_ command: Command) throws(ClusterError) {
     switch command.keys {
     case .writes(let write): try check(write: write.span)
+    case .drawsNumbers(let name): try check(write: .key(name))
     // The refusal or the success of a condition would tell of the keys that it names.
     case .reads(let scope): try check(scope: scope)
     case .bookkeeping:

@@ -40,6 +40,7 @@ package final class SessionProposer<Base: CommandProposer>: CommandProposer, Con
   private let wait: Wait
   private let state = Mutex(State())
   package let unsettled = UnsettledWrites()
+  package let numbers = NumberBlocks()
 
   /// - Parameter pause: Waits before the next attempt. If it returns false, there is no further
   ///   attempt, and the caller gets the last error.
@@ -66,7 +67,7 @@ package final class SessionProposer<Base: CommandProposer>: CommandProposer, Con
   package var session: SessionID? { state.withLock { $0.session?.id } }
 
   /// Not for use outside this package.
-  package var _parts: _PlaneParts { _PlaneParts(settler: self) }
+  package var _parts: _PlaneParts { _PlaneParts(settler: self, numbers: numbers) }
 
   /// Reads through the other proposer, once and without a session.
   package func read<Answer: Sendable>(

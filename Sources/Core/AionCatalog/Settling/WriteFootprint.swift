@@ -34,7 +34,7 @@ package struct WriteFootprint: Sendable {
   package init(of commands: [Command]) {
     for command in commands {
       switch command.keys {
-      case .bookkeeping, .reads: break
+      case .bookkeeping, .reads, .drawsNumbers: break
       case .writes(let write): insert(write.span)
       case .catalog, .dropsDatabase, .undropsDatabase, .purgesDatabase: hasCatalog = true
       }

@@ -11,27 +11,51 @@ extension ClusterSnapshot {
     guard featureLevel > level else { return self }
     var state = ClusterState(self)
     for records in Self.recordKinds where records.kind.level > level { state.removeAll(records) }
+    // It would encode these again without their sums.
+    for (_, write) in keyedWrites.elements
+    where write.record.applied.outcomes.contains(where: \.isOfKeys) { state.remove(write.record) }
     state.snapshot.featureLevel = level
     return state.snapshot
   }
 }
 
 extension Change {
-  /// The change with the commands that the control plane has replaced by those of a higher level.
-  package func readable(at level: FeatureLevel) -> Change {
-    guard level < .newest else { return self }
+  /// The change with commands that a client of this level knows, and that have the same effect on
+  /// its keys. An addition, for example, becomes the put of its sum.
+  ///
+  /// - Parameter group: The level of a state that includes the change.
+  /// - Returns: Nil if it would change nothing for that client.
+  package func readable(at level: FeatureLevel, in group: FeatureLevel) -> Change? {
+    guard level < group else { return self }
     var change = self
-    for (place, command) in batch.commands.enumerated() where command.levels.known > level {
-      if case .claimKey(let key, let fingerprint, _, _) = command {
-        change.batch.commands[place] = .applyOnce(key: key, fingerprint: fingerprint)
-      } else if case .dropHidingKeys(let id, let until) = command, case .success = outcome {
-        change.batch.commands[place] = .dropKeeping(.database(id), until: until)
+    switch outcome {
+    case .success(var applied):
+      change.batch.commands = []
+      var outcomes: [CommandOutcome] = []
+      for (command, outcome) in zip(batch.commands, applied.outcomes) {
+        let plain = command.levels.known > level ? command.plainForms(outcome) : [command]
+        change.batch.commands += plain
+        outcomes += plain.map { _ in outcome.isOfKeys ? .done : outcome }
       }
+      applied.outcomes = outcomes
+      applied.hasChanges = applied.hasChanges && change.batch.hasMoreThanChecks
+      change.outcome = .success(applied)
+      if !applied.hasChanges, batch.stamp == nil, batch.commands.first?.idempotencyKey == nil {
+        return nil
+      }
+    // The client's room may be larger, because of a hold. See `plainForms`.
+    case .failure(let refusal) where refusal.isOfFullRoom || batch.levels.known > level:
+      // Only the session has changed. Any batch that is refused does the same to it.
+      let key = MetadataKey(database: .cluster, bytes: Array("refused".utf8))
+      let never = StateCondition(.key(key, index: LogIndex(.max)))
+      change.batch = CommandBatch([.check(never)], stamp: batch.stamp)
+      change.outcome = .failure(Refusals.conditionFailed(never.words))
+    case .failure: break
     }
     return change
   }
 
-  /// Whether a client that knows feature levels up to `level` can apply `readable(at:)`. If not, it
+  /// Whether a client that knows feature levels up to `level` can apply `readable(at:in:)`. If not, it
   /// has to fetch the complete state again.
   ///
   /// - Parameter state: One that includes the change.
@@ -39,7 +63,7 @@ extension Change {
     guard state.featureLevel > level else { return batch.levels.known <= level }
     // The client may lack the idempotency key, or the keys of the database that come back.
     return !wasSkippedForKey && !batch.commands.contains(where: \.undropsDatabase)
-      && readable(at: level).batch.levels.known <= level
+      && readable(at: level, in: state.featureLevel)?.batch.levels.known ?? .first <= level
   }
 
   private var wasSkippedForKey: Bool {
@@ -51,7 +75,38 @@ extension Change {
   }
 }
 
+extension CommandBatch {
+  fileprivate var hasMoreThanChecks: Bool {
+    commands.contains { !$0.isCondition && $0.idempotencyKey == nil }
+  }
+}
+
 extension Command {
+  /// The commands of the previous release that do what this one has done; itself if there are none.
+  fileprivate func plainForms(_ outcome: CommandOutcome) -> [Command] {
+    if case .claimKey(let key, let fingerprint, _, _) = self {
+      return [.applyOnce(key: key, fingerprint: fingerprint)]
+    }
+    if case .dropHidingKeys(let id, let until) = self {
+      return [.dropKeeping(.database(id), until: until)]
+    }
+    if case .drawsNumbers = keys { return [] }
+    guard case .writes(let write) = keys else { return [self] }
+    switch write {
+    case .put, .delete, .deleteAll, .deleteRange: return [self]
+    case .renew: return []
+    case .expire(let key):
+      return outcome == .skipped ? [] : [.deleteMetadata(key.bytes, in: key.database)]
+    case .add(let addition):
+      let key = addition.key
+      return outcome.sum.map { [.putMetadata(key.bytes, value: $0.json, in: key.database)] } ?? []
+    case .putExpiring(let key, let value, _, _):
+      let put = Command.putMetadata(key.bytes, value: value, in: key.database)
+      // That release has no reserve, and would refuse the put.
+      return outcome == .usedReserve ? [.setMetadataRoom(Limits.largestMetadataRoom), put] : [put]
+    }
+  }
+
   fileprivate var undropsDatabase: Bool {
     if case .undrop(.database, _) = self { true } else { false }
   }

@@ -47,6 +47,8 @@ public struct ClusterSnapshot: Sendable {
   package var diskRecords = RecordTree<NodeID, DiskEvidence>()
   package var keyClaims = RecordTree<KeyClaim.Key, KeyClaim>()
   package var hiddenKeys = RecordTree<MetadataKey, MetadataRecord>()
+  package var expiries = RecordTree<MetadataKey, ExpiryRecord>()
+  package var sequences = RecordTree<MetadataKey, SequenceRecord>()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
@@ -55,7 +57,7 @@ public struct ClusterSnapshot: Sendable {
     PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
     TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self, KeyedWrite.self,
     KeptRecord.self, PurgeRecord.self, Timeline.self, DiskEvidence.self, KeyClaim.self,
-    HiddenKey.self,
+    HiddenKey.self, ExpiryRecord.self, SequenceRecord.self,
   ]
 
   // Derived from the records above, and never encoded.

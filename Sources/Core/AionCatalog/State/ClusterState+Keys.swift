@@ -8,14 +8,37 @@ extension ClusterState {
   static var mostRewrittenKeys: Int { 1_024 }
 
   mutating func removeKeys(under prefix: MetadataKey) {
-    let ranks = snapshot.metadataRecords.elements(under: prefix).indices
+    removeKeys(in: MetadataRange(under: prefix), sharing: prefix.bytes)
+  }
+
+  /// - Parameter prefix: One that all keys of the range have; by default the longest.
+  mutating func removeKeys(in range: MetadataRange, sharing prefix: [UInt8]? = nil) {
+    let ranks = snapshot.metadataRecords.elements(in: range).indices
+    // The expiries of a database whose keys are hidden must stay.
+    guard !ranks.isEmpty else { return }
+    removeExpiries(in: range)
     guard !effects.draft.hasRoom(forEntries: ranks.count) else {
-      return MetadataRecord.remove(snapshot.metadataRecords.elements(under: prefix), from: &self)
+      return MetadataRecord.remove(snapshot.metadataRecords.elements(in: range), from: &self)
     }
+    let keys = snapshot.metadataRecords.extract(ranks: ranks)
+    let ends = zip(keys.first?.key.bytes ?? [], keys.last?.key.bytes ?? [])
     // A full summary would make the watchers of all other prefixes list again.
-    note(.manyEntries(prefix.database, prefix: prefix.bytes))
-    let length = discard(snapshot.metadataRecords.extract(ranks: ranks))
-    snapshot.countKeys(-length, of: prefix.database)
+    note(.manyEntries(range.database, prefix: prefix ?? ends.prefix { $0 == $1 }.map(\.0)))
+    let length = discard(consume keys)
+    snapshot.countKeys(-length, of: range.database)
+  }
+
+  private mutating func removeExpiries(in range: MetadataRange) {
+    guard !snapshot.expiries.isEmpty else { return }
+    let ranks = snapshot.expiries.elements(in: range).indices
+    guard ranks.count > Self.mostRewrittenKeys else {
+      return ExpiryRecord.remove(snapshot.expiries.elements(in: range), from: &self)
+    }
+    let removed = snapshot.expiries.extract(ranks: ranks)
+    var digest = snapshot.recordDigest
+    removed.elements.forEachValue { digest.subtract($0.hash) }
+    snapshot.recordDigest = digest
+    releaseElsewhere(removed)
   }
 
   mutating func hideKeys(of database: DatabaseID) {
@@ -49,6 +72,9 @@ extension ClusterState {
   }
 
   mutating func purgeHiddenKeys(of database: DatabaseID) {
+    if !snapshot.hasMetadata(in: database) {
+      removeExpiries(in: MetadataRange(in: database, from: [], before: nil))
+    }
     snapshot.countKeptKeys(-discard(takeHiddenKeys(of: database)), of: database)
   }
 

@@ -38,7 +38,7 @@ extension ClusterState {
     Record.remove(run ?? snapshot[keyPath: Record.tree].elements, from: &self)
   }
 
-  private mutating func remove<Record: StateRecord>(_: Record.Type, forKey key: Record.Key) {
+  mutating func remove<Record: StateRecord>(_: Record.Type, forKey key: Record.Key) {
     guard let old = snapshot[keyPath: Record.tree].removeValue(forKey: key) else { return }
     forget(Record(key, old), old.hash)
     move(Record.kind.moves)

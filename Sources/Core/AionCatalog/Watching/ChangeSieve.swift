@@ -80,16 +80,22 @@ extension Command {
     case .database(let id):
       if case .created(let database) = outcome { return .database(database.id) }
       return concerns(DatabaseSubject(ids: [id], name: nil)) ? .database(id) : nil
-    case .metadata: return keys.likelyTopic
+    case .metadata: return keys.likelyTopic(outcome: outcome)
     }
   }
 }
 
 extension CommandKeys {
-  fileprivate var likelyTopic: ChangeSummary.Topic? {
+  fileprivate func likelyTopic(outcome: CommandOutcome) -> ChangeSummary.Topic? {
     switch self {
-    case .bookkeeping, .catalog, .reads: nil
-    case .writes(.put(let key, let value, _)): .entry(key: key.bytes, value: value, key.database)
+    case .bookkeeping, .catalog, .reads, .drawsNumbers, .writes(.renew): nil
+    case .writes(.put(let key, let value, _)), .writes(.putExpiring(let key, let value, _, _)):
+      .entry(key: key.bytes, value: value, key.database)
+    case .writes(.add(let addition)):
+      outcome.sum.map { .entry(key: addition.key.bytes, value: $0.json, addition.key.database) }
+    case .writes(.expire(let key)):
+      outcome == .skipped ? nil : .entry(key: key.bytes, value: nil, key.database)
+    case .writes(.deleteRange(let range)): .manyEntries(range.database)
     case .writes(.delete(let key, _)): .entry(key: key.bytes, value: nil, key.database)
     case .writes(.deleteAll(let prefix)): .manyEntries(prefix.database, prefix: prefix.bytes)
     case .dropsDatabase(let id), .undropsDatabase(let id), .purgesDatabase(let id): .manyEntries(id)

@@ -40,6 +40,9 @@ public struct CrashTest: Sendable {
   public var configuration: DurableConfiguration
   /// What to try in the program besides losses of power; nothing by default.
   public var faults: Faults = []
+  /// How long the power stays off. Otherwise the clock of a test stands still, unless the program
+  /// calls `advanceTime(by:)`.
+  public var downtime = Duration.zero
   /// The number of the only crash point to try, to repeat a failure; nil for all.
   public var only: Int?
   /// Whether to cut at every operation, from the opening to the close. That tests the log, and
@@ -77,13 +80,13 @@ public struct CrashTest: Sendable {
     _ program: nonisolated(nonsending) (DurableControlPlane) async throws -> Void,
     check: nonisolated(nonsending) (DurableControlPlane, CrashPoint) async throws -> Void
   ) async throws -> Int {
-    let start = try await disk(preparedBy: prepare)
+    let start = try await machine(preparedBy: prepare)
     var count = 0
     var next = firstLossOfPower
     while let planned = next {
-      let disk = start.copy()
-      let point = try await crash(disk, at: planned, exactly: isExact, in: program)
-      try await examine(disk, after: point, by: check)
+      let machine = start.copy()
+      let point = try await crash(machine, at: planned, exactly: isExact, in: program)
+      try await examine(machine, after: point, by: check)
       count += 1
       next = successor(of: point)
     }
@@ -111,21 +114,21 @@ public struct CrashTest: Sendable {
     recover: nonisolated(nonsending) (DurableControlPlane) async throws -> Void,
     check: nonisolated(nonsending) (DurableControlPlane, CrashPoint) async throws -> Void
   ) async throws -> Int {
-    let start = try await disk(preparedBy: prepare)
+    let start = try await machine(preparedBy: prepare)
     var count = 0
     var next = firstLossOfPower
     var inRecovery = CrashPoint(1)
     // The program runs each time, because it may also change things outside the control plane.
     while let planned = next {
-      let disk = start.copy()
-      var point = try await crash(disk, at: planned, exactly: isExact, in: program)
+      let machine = start.copy()
+      var point = try await crash(machine, at: planned, exactly: isExact, in: program)
       let second: CrashPoint
-      do { second = try await crash(disk, at: inRecovery, exactly: false, in: recover) } catch {
+      do { second = try await crash(machine, at: inRecovery, exactly: false, in: recover) } catch {
         try Task.checkCancellation()
         throw CrashTestFailure(point: point, cause: error)
       }
       if !second.isAfterProgram { point.cutInRecovery = second.circumstances }
-      try await examine(disk, after: point) { plane, point in
+      try await examine(machine, after: point) { plane, point in
         if !second.isAfterProgram { try await recover(plane) }
         try await check(plane, point)
       }
@@ -151,29 +154,30 @@ public struct CrashTest: Sendable {
     return isExhaustive ? CrashPoint(point.number + 1) : point.nextDistinct
   }
 
-  nonisolated(nonsending) private func disk(
+  nonisolated(nonsending) private func machine(
     preparedBy prepare: Program?
   ) async throws
-    -> InMemoryDisk
+    -> TestMachine
   {
     guard only ?? 1 >= 1 else { throw Refusals.invalidArgument("crash points count from 1") }
-    let disk = InMemoryDisk()
-    if let prepare { try await open(disk).closing(after: prepare) }
-    return disk
+    let machine = TestMachine()
+    if let prepare { try await open(machine).closing(after: prepare) }
+    return machine
   }
 
   /// - Parameter isExact: If not, the crash waits for the end of the opening, and for a sync.
   nonisolated(nonsending) private func crash(
-    _ disk: InMemoryDisk, at planned: CrashPoint, exactly isExact: Bool, in program: Program
+    _ machine: TestMachine, at planned: CrashPoint, exactly isExact: Bool, in program: Program
   ) async throws -> CrashPoint {
     try Task.checkCancellation()
+    let disk = machine.disk
     let first = disk.operationCount
     var acknowledged = LogIndex.zero
     var hasReturned = false
     var hadPowerAtReturn = false
     if isExact { disk.faults.operationsBeforeCrash = planned.operationsBefore }
     do {
-      let plane = try await open(disk)
+      let plane = try await open(machine)
       defer { acknowledged = plane.snapshot().applied }
       if !isExact { disk.crashInSync(after: first + planned.operationsBefore) }
       try await plane.closing { (plane) async throws in
@@ -191,14 +195,15 @@ public struct CrashTest: Sendable {
     // The close finishes the writes that the program has not waited for.
     point.isAfterProgram = hadPowerAtReturn && !point.isInLog
     disk.crash(point.survival)
+    machine.clock.advance(by: downtime)
     return point
   }
 
   nonisolated(nonsending) private func examine(
-    _ disk: InMemoryDisk, after point: CrashPoint, by check: Check
+    _ machine: TestMachine, after point: CrashPoint, by check: Check
   ) async throws {
     do {
-      try await open(disk).closing { plane in
+      try await open(machine).closing { plane in
         try point.requireAcknowledged(in: plane.snapshot())
         try await check(plane, point)
       }
@@ -208,9 +213,10 @@ public struct CrashTest: Sendable {
   }
 
   private func open(
-    _ disk: InMemoryDisk, with fault: InjectedFault? = nil
+    _ machine: TestMachine, with fault: InjectedFault? = nil
   ) async throws(NodeFault) -> DurableControlPlane {
-    try await DurableControlPlane.open(on: disk, configuration: configuration, fault: fault)
+    try await DurableControlPlane.open(
+      on: machine.disk, configuration: configuration, fault: fault, clock: machine.clock)
   }
 }
 
@@ -221,16 +227,16 @@ extension CrashTest {
   ///
   /// - Returns: The number of runs.
   nonisolated(nonsending) private func tryFaults(
-    from start: InMemoryDisk, in program: Program, check: Check
+    from start: TestMachine, in program: Program, check: Check
   ) async throws -> Int {
     let kinds = InjectedFault.Kind.allCases.filter { faults.contains($0.option) }
     var count = 0
     for first in only.map({ [$0] }) ?? kinds.map(\.firstNumber) {
       var number = first
       while let fault = InjectedFault(number: number) {
-        let disk = start.copy()
-        let point = try await survive(fault, as: CrashPoint(number), on: disk, in: program)
-        try await examine(disk, after: point, by: check)
+        let machine = start.copy()
+        let point = try await survive(fault, as: CrashPoint(number), on: machine, in: program)
+        try await examine(machine, after: point, by: check)
         count += 1
         guard only == nil, fault.words != nil else { break }
         number += 1
@@ -240,10 +246,10 @@ extension CrashTest {
   }
 
   nonisolated(nonsending) private func survive(
-    _ fault: InjectedFault, as planned: CrashPoint, on disk: InMemoryDisk, in program: Program
+    _ fault: InjectedFault, as planned: CrashPoint, on machine: TestMachine, in program: Program
   ) async throws -> CrashPoint {
     try Task.checkCancellation()
-    let plane = try await open(disk, with: fault)
+    let plane = try await open(machine, with: fault)
     var failure: (any Error)?
     do { try await plane.closing(after: program) } catch { failure = error }
     var point = planned
@@ -256,5 +262,15 @@ extension CrashTest {
       throw CrashTestFailure(point: point, cause: failure)
     }
     return point
+  }
+}
+
+/// What outlasts a loss of power.
+private struct TestMachine {
+  var disk = InMemoryDisk()
+  var clock = KeyClock(standingAt: .now)
+
+  func copy() -> TestMachine {
+    TestMachine(disk: disk.copy(), clock: KeyClock(standingAt: clock.wall))
   }
 }

@@ -9,6 +9,7 @@ import AionRaft
 final class GroupState {
   let delegate: any ReplicaDelegate
   let room: EnvelopeRoom
+  let time: GroupTime
   private var schedule: TickSchedule<SuspendingClock.Instant>
   private var diskChecks = TickSchedule(every: .seconds(5), from: SuspendingClock.now)
   /// The time limit of each of the two steps of leaving, in ticks.
@@ -45,7 +46,11 @@ final class GroupState {
     case gone
   }
 
-  init(_ configuration: ReplicaConfiguration, delegate: any ReplicaDelegate, room: EnvelopeRoom) {
+  init(
+    _ configuration: ReplicaConfiguration, delegate: any ReplicaDelegate, room: EnvelopeRoom,
+    time: GroupTime
+  ) {
+    self.time = time
     self.delegate = delegate
     self.room = room
     schedule = TickSchedule(every: configuration.tick, from: SuspendingClock.now)
@@ -100,6 +105,9 @@ final class GroupState {
   /// Queues an envelope, and records whether its sender is recovering.
   func receive(_ envelope: Envelope) {
     envelopes.append(envelope)
+    if let clock = envelope.clock, report.knownReplicas.contains(envelope.from) {
+      time.note(clock, of: envelope.from)
+    }
     guard envelope.isRecovering != report.recoveringMembers.contains(envelope.from) else { return }
     if envelope.isRecovering {
       report.recoveringMembers.insert(envelope.from)
@@ -110,6 +118,7 @@ final class GroupState {
 
   /// Counts the elections that this member wins.
   func note(_ leadership: NodeLeadership) {
+    time.note(leadership)
     let isLeader = leadership.role == .leader
     if isLeader, !isLeading { report.wonElections += 1 }
     isLeading = isLeader

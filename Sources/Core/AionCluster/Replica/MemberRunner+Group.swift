@@ -98,8 +98,8 @@ extension MemberRunner {
   }
 
   mutating func carryOutForGroup() {
-    guard let delegate = group?.delegate else { return }
-    if !effects.envelopes.isEmpty { delegate.send(effects.envelopes) }
+    guard let delegate = group?.delegate, let time = group?.time else { return }
+    if !effects.envelopes.isEmpty { delegate.send(time.reporting(in: effects.envelopes)) }
     if let reading = member.nextSnapshotReading() { background.start(reading) }
     for outcome in effects.reads { group?.reads.answer(outcome) }
     if effects.membership != nil { postReport() }

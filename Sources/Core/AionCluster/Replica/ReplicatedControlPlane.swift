@@ -46,12 +46,15 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   package let ending: Ending
   package let sharding: ShardingConfiguration
   private let delegate: any ReplicaDelegate
+  private let expiry: GroupExpiry
+  private let expirer: Expirer
+  private let numbers = NumberBlocks()
   private let keyAges = Mutex(KeyAges())
   private let opened = ContinuousClock.now
   private let backups = Mutex<Task<Void, Never>?>(nil)
 
   init(
-    _ replica: OpenMember, room: EnvelopeRoom, syncs: SyncHistogram,
+    _ replica: OpenMember, room: EnvelopeRoom, syncs: SyncHistogram, time: GroupTime,
     _ configuration: ReplicaConfiguration, delegate: any ReplicaDelegate
   ) {
     self.delegate = delegate
@@ -70,6 +73,9 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     self.syncs = syncs
     sharding = configuration.storage.sharding
     requestLimit = configuration.maximumQueuedRequests
+    expiry = GroupExpiry(replica, time: time, requestLimit: requestLimit, delegate: delegate)
+    expirer = Expirer(of: expiry, by: time.clock)
+    expirer.start()
     let keeping = replica.keepBackups(configuration.storage) {
       delegate.noted($0)
     } noteTime: {
@@ -121,6 +127,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   ) async throws(NodeFault) -> ReplicatedControlPlane {
     let room = EnvelopeRoom(limit: configuration.maximumQueuedEnvelopes)
     let syncs = SyncHistogram()
+    let time = GroupTime()
     var options = configuration.storage.nodeOptions
     options.raft.electionTicks = configuration.electionTicks
     options.raft.electionJitterTicks = configuration.electionTicks
@@ -132,10 +139,11 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
       path: path, storage: configuration.storage, options: options,
       identity: { _ throws(NodeFault) in configuration.identity },
       beginning: configuration.beginning, syncs: syncs,
-      group: { GroupState(configuration, delegate: delegate, room: room) }, thread: thread,
+      group: { GroupState(configuration, delegate: delegate, room: room, time: time) },
+      thread: thread,
       progress: progress)
     return ReplicatedControlPlane(
-      try await OpenMember.start(setup), room: room, syncs: syncs, configuration,
+      try await OpenMember.start(setup), room: room, syncs: syncs, time: time, configuration,
       delegate: delegate)
   }
 }
@@ -157,7 +165,7 @@ extension ReplicatedControlPlane {
   @inline(__always)
   private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     if isBelowFloor, batch.raisedLevel < .floor { try await reachFloor() }
-    let logged = try claimingKey(of: drawingSessions(of: batch))
+    let logged = try claimingKey(of: drawingSessions(of: expirer.timed(batch)))
     if meetsGate(batch) { return try await proposeThroughGates(logged) }
     return try await proposeAsSupervisor(logged)
   }
@@ -226,7 +234,7 @@ extension ReplicatedControlPlane {
       done(outcome)
     }
     do throws(ClusterError) {
-      try queue.propose(Submission(claimingKey(of: batch)), from: caller)
+      try queue.propose(Submission(claimingKey(of: expirer.timed(batch))), from: caller)
     } catch {
       caller.resume(.failure(error))
     }
@@ -263,12 +271,14 @@ extension ReplicatedControlPlane {
     // After `outcomeUnknown` only a later leader can confirm the read, and its log has decided.
     if unsettled.hasUnsettledWrites { try await unsettled.settle(before: .ofClosure) }
     let waiter = Waiter<LogIndex>()
-    try confirmRead(for: waiter)
+    try expiry.confirmRead(for: waiter)
     return try await waiter.wait()
   }
 
   /// Not for use outside this package.
-  public var _parts: _PlaneParts { _PlaneParts(settler: unsettled, ownFeed: feed) }
+  public var _parts: _PlaneParts {
+    _PlaneParts(settler: unsettled, ownFeed: feed, numbers: numbers)
+  }
 
   /// Does the same as `confirmRead()`, with a callback, for callers without a task.
   ///
@@ -277,14 +287,9 @@ extension ReplicatedControlPlane {
     done: @escaping @Sendable (Result<LogIndex, ClusterError>) -> Void
   ) {
     let caller = Waiter(done)
-    do throws(ClusterError) { try confirmRead(for: caller) } catch {
+    do throws(ClusterError) { try expiry.confirmRead(for: caller) } catch {
       caller.resume(.failure(error))
     }
-  }
-
-  private func confirmRead(for caller: Waiter<LogIndex>) throws(ClusterError) {
-    guard !queue.offer(.read(caller), within: requestLimit) else { return }
-    throw queue.isClosed ? .closed : .busy(.queueFull(limit: requestLimit))
   }
 
   /// The changes at `index` and after it, in order, as this member applies them.
@@ -379,6 +384,7 @@ extension ReplicatedControlPlane {
   /// Another call does nothing.
   public func close() async {
     backups.withLock { $0?.cancel() }
+    expirer.stop()
     queue.refuseWrites()
     try? queue.submit(.leave)
     await ending.wait()

@@ -64,5 +64,16 @@ extension MemberRunner {
     post(PlaneEvent(.warning, "the room for metadata is too large here", ["reason": reason]))
   }
 
+  /// Warns at 80 %, and again only after the usage has fallen below 75 %.
+  mutating func checkMetadataUsage() {
+    let (used, room) = member.catalog.read { ($0.metadataLength, $0.metadataRoom) }
+    let isHigh = used > .zero && used.bytes * 100 >= room.bytes * (hasWarnedOfUsage ? 75 : 80)
+    guard !exchange(&hasWarnedOfUsage, with: isHigh), isHigh else { return }
+    post(
+      PlaneEvent(
+        .warning, "the metadata takes over 80 % of its room; delete keys, or raise the room",
+        ["used": "\(used)", "room": "\(room)"]))
+  }
+
   private var reserve: SpaceReserve { SpaceReserve(directory: directory) }
 }

@@ -58,6 +58,8 @@ struct MemberRunner: ~Copyable {
   private(set) var hasSnapshotLackedRoom = false
   /// The last room for metadata that was compared with the memory and the disk.
   var checkedRoom = Limits.metadataLength
+  /// Whether an event has said that the metadata nearly fills its room, until it has shrunk.
+  var hasWarnedOfUsage = false
 
   init(
     member: consuming Member, in directory: MemberDirectory, effects: CatalogEffects,
@@ -185,6 +187,7 @@ struct MemberRunner: ~Copyable {
       if let reach = member.advancedReach { background.record(reach, in: directory) }
       keepRoom()
       checkMetadataRoom()
+      checkMetadataUsage()
       if replayCost.isSnapshotDue(for: member.catalog.snapshot) {
         member.requestInterimSnapshot(effects: &effects)
       }

@@ -137,8 +137,8 @@ extension MemberRunner {
       seed: generator.next(), now: .now, observer: setup.observer,
       decoding: ClusterSnapshot.decodeOnThreads)
     let group = setup.group?()
-    if let delegate = group?.delegate {
-      member.sendAtOnce = { delegate.send($0) }
+    if let delegate = group?.delegate, let time = group?.time {
+      member.sendAtOnce = { delegate.send(time.reporting(in: $0)) }
       member.stopwatch = { [start = SuspendingClock.now] in .now - start }
     }
     var effects = CatalogEffects()

@@ -40,6 +40,8 @@ final class StatusBoard: Sendable {
 
   init(_ status: DurableStatus) { state = Mutex(State(storage: status)) }
 
+  var isWritable: Bool { state.withLock { $0.storage.health == .writable } }
+
   func post(_ status: NodeStatus, versions: (CatalogVersion, PlacementEpoch), disk: DiskUsage?) {
     state.withLock { state in
       state.storage.update(status, versions: versions, disk: disk)

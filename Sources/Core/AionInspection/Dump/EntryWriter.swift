@@ -282,7 +282,10 @@ extension CommandOutcome {
     switch self {
     case .createdTable(let key): " (table \(key))"
     case .split(let key): " (new shard \(key))"
-    case .done, .created, .began, .allocated, .decided, .opened: ""
+    case .sum(let sum): " (sum \(sum))"
+    case .reserved(let first): " (from \(first))"
+    case .skipped: " (skipped)"
+    case .done, .created, .began, .allocated, .decided, .opened, .usedReserve: ""
     }
   }
 }

@@ -207,6 +207,7 @@ extension BatchOutcome {
 extension Command {
   fileprivate func changes(_ key: MetadataKey) -> Bool {
     guard case .writes(let write) = keys else { return false }
+    if case .renew = write { return false }
     return write.span.contains(key)
   }
 }

@@ -29,6 +29,8 @@ struct ReadValues {
     readings.set(key, to: earlier)
   }
 
+  func hasReading(at key: MetadataKey) -> Bool { (readings.value(of: key) ?? nil) != nil }
+
   /// Forgets what was read at a key that the transaction deletes, so that a later put may replace
   /// the whole value.
   mutating func forget(_ key: MetadataKey) {

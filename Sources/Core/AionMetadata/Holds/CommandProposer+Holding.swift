@@ -1,5 +1,6 @@
 public import AionCatalog
 public import AionModel
+import AionText
 import Synchronization
 
 extension CommandProposer {
@@ -21,25 +22,28 @@ extension CommandProposer {
   /// - Parameters:
   ///   - name: What others read as `HoldOwner.name`.
   ///   - ttl: How long the hold outlasts its last renewal, from 100 ms to a day.
+  ///   - limit: Gives up if another still has the hold after this time; with `.zero`, at once. It
+  ///     then throws `Refusals.holdTaken`, or the last error if the group cannot be reached.
   /// - Throws: `Refusals.holdLost`, once `body` has ended; the error of `body`; `cancelled`;
   ///   `closed`; `Refusals.nestedHold` inside the same hold. It waits through outages of the group.
   @discardableResult
   public func whileHolding<Answer: Sendable>(
     _ key: String, in owners: Keyspace<HoldOwner>, as name: String = "",
-    ttl: Duration = .seconds(10), _ body: @escaping @Sendable (Hold) async throws -> Answer
+    ttl: Duration = .seconds(10), waitingAtMost limit: Duration? = nil,
+    _ body: @escaping @Sendable (Hold) async throws -> Answer
   ) async throws -> Answer {
-    try await whileHolding(key, in: owners, as: name, ttl: ttl, timeToEnd: .zero, body)
+    try await whileHolding(
+      key, in: owners, as: name, ttl: ttl, waitingAtMost: limit, timeToEnd: .zero, body)
   }
 
   /// - Parameter timeToEnd: The longest time that `body` needs to end once it is cancelled. Rivals
   ///   wait for the TTL plus this time.
   package func whileHolding<Answer: Sendable>(
     _ key: String, in owners: Keyspace<HoldOwner>, as name: String, ttl: Duration,
-    timeToEnd: Duration, _ body: @escaping @Sendable (Hold) async throws -> Answer
+    waitingAtMost limit: Duration? = nil, timeToEnd: Duration,
+    _ body: @escaping @Sendable (Hold) async throws -> Answer
   ) async throws -> Answer {
-    guard ttl >= .milliseconds(100), ttl <= .seconds(86_400) else {
-      throw Refusals.invalidArgument("the TTL of a hold is 100 ms to a day, not \(ttl)")
-    }
+    try ttl.checkAsTTL(of: "a hold")
     guard !key.hasSuffix(HoldClaim.renewalSuffix) else {
       throw Refusals.invalidArgument("the key of a hold cannot end with \(HoldClaim.renewalSuffix)")
     }
@@ -53,7 +57,7 @@ extension CommandProposer {
     var claim = HoldClaim(key, in: owners, by: owner, ttl: ttl, on: self)
     let hold: Hold
     do {
-      let (index, term) = try await claim.take()
+      let (index, term) = try await claim.take(within: limit)
       hold = Hold(claim, index: index, term: term)
     } catch {
       if claim.takes > 0 { await claim.release() }
@@ -114,6 +118,16 @@ extension CommandProposer {
 }
 
 extension Refusals {
+  /// `whileHolding` has given up, because another has the hold.
+  public static let holdTaken = NamedRefusal(
+    "55P03",  // lock_not_available
+    beginning: "the hold is taken: "
+  ) { (hold: (key: String, owner: String)) in
+    "\(hold.key) is held by "
+      + (hold.owner.isEmpty ? "a holder without a name" : "\"\(Array(hold.owner.utf8).escaped)\"")
+      + "; try again later"
+  }
+
   /// A hold was asked for inside the same hold.
   public static let nestedHold = NamedRefusal("ZA112") { (key: String) in
     "the hold \(key) is asked for inside that same hold, and would wait for itself; do the work "

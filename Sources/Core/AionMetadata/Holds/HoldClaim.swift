@@ -23,6 +23,8 @@ struct HoldClaim: Sendable {
   let ttl: Duration
   /// The log in which the hold was taken; nil before that, and for a control plane in this process.
   private var log: LogOfClient?
+  /// That of both keys; nil for a hold that was taken below feature level 7.
+  private var expiry: KeyExpiry?
   /// How many writes that take the hold may have been sent.
   private(set) var takes: UInt64 = 0
   private let start = ContinuousClock.now
@@ -69,28 +71,38 @@ struct HoldClaim: Sendable {
 extension HoldClaim {
   private enum Attempt {
     case taken(index: LogIndex, HoldTerm)
-    case wait(Duration)
+    case wait(Duration, for: HoldOwner)
   }
 
   /// Waits for its turn, also through outages.
-  mutating func take() async throws -> (index: LogIndex, term: HoldTerm) {
+  ///
+  /// - Parameter limit: When to give up, counted from the beginning of the claim.
+  mutating func take(within limit: Duration?) async throws -> (index: LogIndex, term: HoldTerm) {
     let (wakeUps, wake) = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
     var (wait, next) = (HoldWait(), wakeUps.makeAsyncIterator())
     var watcher: Task<Void, any Error>?
     defer { watcher?.cancel() }
     while true {
       var pause = HoldWait.lookInterval
+      var obstacle: ClusterError?
       let source = TransactionSource(plane)
       do {
         switch try await attempt(on: source, &wait) {
         case .taken(let index, let term):
           if !term.isOver(at: now) { return (index, term) }
-        case .wait(let time): pause = time
+        case .wait(let time, let present):
+          pause = time
+          obstacle = Refusals.holdTaken((owners.stored(key).words, present.name))
         }
       } catch let error as ClusterError
         where Self.passes(error) || error == source.refusalOfOtherLog
       {
         wait.noteOutage()
+        obstacle = error
+      }
+      if let limit, let obstacle {
+        guard now < limit else { throw obstacle }
+        pause = min(pause, limit - now)
       }
       // The watch wakes this loop when the key changes. If the control plane cannot be watched, the
       // timer below still makes the loop read the key again.
@@ -116,8 +128,8 @@ extension HoldClaim {
   ) async throws -> Attempt {
     let transaction = Transaction(on: source)
     var sent = now
-    let pause = try await transaction.run(
-      { edit -> Duration? in
+    let waiting = try await transaction.run(
+      { edit -> Attempt? in
         if let entry = try await entry(of: key, in: edit), case let present = try owner(in: entry),
           mustOutwait(present)
         {
@@ -125,17 +137,26 @@ extension HoldClaim {
           if source.log != log { wait.noteOutage() }
           log = source.log
           let sight = HoldWait.Sight(owner: present, taken: entry.index, renewed: renewal?.index)
-          if let pause = wait.pause(after: sight, at: now) { return pause }
+          if let pause = wait.pause(after: sight, at: now) { return .wait(pause, for: present) }
         }
         takes += 1
-        try edit.put(owner(numbered: takes), at: key, in: owners)
+        expiry = edit.draft.level >= .expiresKeys ? expiryOfHold : nil
+        try edit.put(owner(numbered: takes), at: owners.stored(key), in: owners, expiry: expiry)
         try edit.delete(renewalKey, from: owners)
         sent = now
         return nil
       }, atMost: 100)
     log = source.log
-    guard let index = transaction.index else { return .wait(pause ?? .zero) }
+    guard let index = transaction.index else { return waiting ?? .wait(.zero, for: owner) }
     return .taken(index: index, HoldTerm(ttl: ttl, sent: sent))
+  }
+
+  /// The leader waits as long as a rival would, and it too counts from a later moment than the
+  /// holder. So the holder has stopped before its keys expire.
+  private var expiryOfHold: KeyExpiry {
+    var expiry = KeyExpiry.unlessRenewed(within: HoldWait.silence(ending: owner.ttl))
+    expiry.isHold = true
+    return expiry
   }
 
   private func owner(numbered number: UInt64) -> HoldOwner {
@@ -188,7 +209,13 @@ extension HoldClaim {
   /// - Returns: The time at which the renewal was sent.
   func renew(number: UInt64, at index: LogIndex) async throws -> Duration {
     try await fenced(at: index) { edit in
-      try edit.put(owner(numbered: number), at: renewalKey, in: owners)
+      if expiry != nil {
+        try edit.apply(
+          .renewMetadata(owners.stored(key).bytes, in: owners.database, expecting: index))
+      }
+      // A rival counts by this key, because it cannot see the renewal of an expiry.
+      try edit.put(
+        owner(numbered: number), at: owners.stored(renewalKey), in: owners, expiry: expiry)
       return now
     }
   }
@@ -196,19 +223,11 @@ extension HoldClaim {
   /// Deletes both keys, so that a rival can take over at once. That also works in a cancelled task.
   /// If the deletion fails, rivals wait for the TTL.
   func release() async {
-    let releasing = Enclosure.$current.withValue(nil) {
-      Task {
-        try await fenced(at: nil) { edit in
-          try edit.delete(key, from: owners)
-          try edit.delete(renewalKey, from: owners)
-        }
+    await cleanUp(within: ttl) {
+      try await fenced(at: nil) { edit in
+        try edit.delete(key, from: owners)
+        try edit.delete(renewalKey, from: owners)
       }
     }
-    let limit = Task {
-      try await Task.sleep(for: min(max(ttl, .seconds(1)), .seconds(60)))
-      releasing.cancel()
-    }
-    _ = await releasing.result
-    limit.cancel()
   }
 }

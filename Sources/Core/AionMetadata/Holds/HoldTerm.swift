@@ -64,9 +64,13 @@ package struct HoldWait: Sendable {
     var first = now
     if let last, last.sight == sight, now - last.newest <= longestGap { first = last.first }
     last = (sight, first, now)
-    let margin = max(ttl / 100, min(ttl / 10, .seconds(1)))
-    let left = first + ttl + margin - now
+    let left = first + Self.silence(ending: ttl) - now
     return left > .zero ? min(left, Self.lookInterval) : nil
+  }
+
+  /// The TTL, and a margin for clocks that drift apart.
+  static func silence(ending ttl: Duration) -> Duration {
+    ttl + max(ttl / 100, min(ttl / 10, .seconds(1)))
   }
 
   /// Restarts the count. The group may come back restored or bootstrapped again, and indexes that

@@ -20,17 +20,18 @@ extension CommandProposer {
   /// error with the SQLSTATE 72000.
   ///
   /// A `CommandProposer` of your own must name its `wrappedPlane`, or be a `ChangeSource`.
-  public func observe<Value>(
-    _ keyspace: Keyspace<Value>
-  ) -> some AsyncSequence<[Keyspace<Value>.Entry], ClusterError> & Sendable {
-    KeyspaceObservation(of: keyspace, MetadataQuery(prefix: keyspace.storedPrefix), on: self)
+  public func observe<Space: KeyspaceProtocol>(
+    _ keyspace: Space
+  ) -> some AsyncSequence<[(key: Space.Key, value: Space.Value)], ClusterError> & Sendable {
+    KeyspaceObservation(
+      of: keyspace, MetadataQuery(prefix: keyspace._untyped.storedPrefix), on: self)
   }
 
   /// The same for the value of one key, which is nil while the key does not exist.
-  public func observe<Value>(
-    _ key: String, in keyspace: Keyspace<Value>
-  ) -> some AsyncSequence<Value?, ClusterError> & Sendable {
-    KeyspaceObservation(of: keyspace, MetadataQuery(key: keyspace.stored(key)), on: self)
+  public func observe<Space: KeyspaceProtocol>(
+    _ key: Space.KeyArgument, in keyspace: Space
+  ) -> some AsyncSequence<Space.Value?, ClusterError> & Sendable {
+    KeyspaceObservation(of: keyspace, MetadataQuery(key: keyspace.storedKey(key)), on: self)
       .map { $0.first?.value }
   }
 
@@ -40,18 +41,18 @@ extension CommandProposer {
   /// deleted, and then put back with its old value.
   ///
   ///     for try await all in plane.observeNewest(tenants) { await render(all) }
-  public func observeNewest<Value>(
-    _ keyspace: Keyspace<Value>
-  ) -> some AsyncSequence<[Keyspace<Value>.Entry], ClusterError> & Sendable {
-    let query = MetadataQuery(prefix: keyspace.storedPrefix)
+  public func observeNewest<Space: KeyspaceProtocol>(
+    _ keyspace: Space
+  ) -> some AsyncSequence<[(key: Space.Key, value: Space.Value)], ClusterError> & Sendable {
+    let query = MetadataQuery(prefix: keyspace._untyped.storedPrefix)
     return KeyspaceObservation(of: keyspace, query, on: self, skipsOlderStates: true)
   }
 
   /// The same for the value of one key, which is nil while the key does not exist.
-  public func observeNewest<Value>(
-    _ key: some KeyPart, in keyspace: Keyspace<Value>
-  ) -> some AsyncSequence<Value?, ClusterError> & Sendable {
-    let query = MetadataQuery(key: keyspace.stored(key.keyText))
+  public func observeNewest<Space: KeyspaceProtocol>(
+    _ key: Space.KeyArgument, in keyspace: Space
+  ) -> some AsyncSequence<Space.Value?, ClusterError> & Sendable {
+    let query = MetadataQuery(key: keyspace.storedKey(key))
     return KeyspaceObservation(of: keyspace, query, on: self, skipsOlderStates: true)
       .map { $0.first?.value }
   }

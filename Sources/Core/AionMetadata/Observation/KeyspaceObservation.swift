@@ -2,16 +2,16 @@ import AionCatalog
 import AionModel
 
 /// Keeps the decoded entries of a keyspace, and decodes only those that change.
-struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorProtocol,
+struct KeyspaceObservation<Space: KeyspaceProtocol>: AsyncSequence, AsyncIteratorProtocol,
   Sendable
 {
-  private typealias Entry = Keyspace<Value>.Entry
+  private typealias Entry = Space.Entry
 
   /// Up to this many changes are made in place, and each moves the rest of the array. For more, it
   /// is cheaper to build a new array in one pass.
   private static var fewChanges: Int { 16 }
 
-  private let keyspace: Keyspace<Value>
+  private let keyspace: Space
   private let skipsOlderStates: Bool
   /// Nil after the end, and after an error.
   private var follower: MetadataFollower?
@@ -24,7 +24,7 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
   private var entries: [Entry] = []
 
   init(
-    of keyspace: Keyspace<Value>, _ query: MetadataQuery, on plane: some CommandProposer,
+    of keyspace: Space, _ query: MetadataQuery, on plane: some CommandProposer,
     skipsOlderStates: Bool = false
   ) {
     self.keyspace = keyspace
@@ -36,7 +36,7 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
 
   mutating func next(
     isolation actor: isolated (any Actor)?
-  ) async throws(ClusterError) -> [Keyspace<Value>.Entry]? {
+  ) async throws(ClusterError) -> [Space.Entry]? {
     do throws(ClusterError) {
       while let update = try await nextUpdate() {
         switch update {
@@ -57,7 +57,9 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
     -> MetadataFollower.Update?
   {
     guard skipsOlderStates else { return try await follower?.next() }
-    if newest == nil, let follower { newest = NewestUpdates(of: follower, in: keyspace.database) }
+    if newest == nil, let follower {
+      newest = NewestUpdates(of: follower, in: keyspace._untyped.database)
+    }
     return try await newest?.next()
   }
 
@@ -80,7 +82,7 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
     // If one log entry edits a key twice, only the second edit counts. No reader could ever see the
     // value in between.
     let last = Dictionary(
-      edits.map { (MetadataKey(database: keyspace.database, bytes: $0.key), $0.value) }
+      edits.map { (MetadataKey(database: keyspace._untyped.database, bytes: $0.key), $0.value) }
     ) { $1 }
     var changes: [(place: Range<Int>, key: MetadataKey, bytes: [UInt8]?, new: [Entry])] = []
     // An edit that repeats the stored value is normally no news. If states are skipped, it is: the
@@ -96,7 +98,7 @@ struct KeyspaceObservation<Value: Codable & Sendable>: AsyncSequence, AsyncItera
     }
     replaceEntries(changes.map { ($0.place, $0.new) })
     for change in changes {
-      stored.set(change.key.bytes, in: keyspace.database, to: change.bytes, at: index)
+      stored.set(change.key.bytes, in: keyspace._untyped.database, to: change.bytes, at: index)
     }
     return !changes.isEmpty
   }

@@ -11,12 +11,12 @@ public import AionModel
 /// If a call of the edit throws, the transaction cannot commit, even if the closure catches the
 /// error. There are two exceptions: `Refusals.invalidValue`, and a read that was cancelled. Several
 /// child tasks may share the edit; their reads are made one after the other.
-public final class AtomicEdit: Sendable {
-  private let attempt: Attempt
-  private let source: TransactionSource
+public final class AtomicEdit: KeyReader {
+  let attempt: Attempt
+  let source: TransactionSource
   /// True for an edit that may only read. Such an edit serves a read that the closure makes through
   /// the control plane, or a nested transaction.
-  private let isGuest: Bool
+  let isGuest: Bool
 
   init(of attempt: Attempt, on source: TransactionSource, isGuest: Bool) {
     self.attempt = attempt
@@ -24,57 +24,87 @@ public final class AtomicEdit: Sendable {
     self.isGuest = isGuest
   }
 
-  /// The value of a key; nil if there is none. The commit checks that the key has not changed.
-  ///
-  /// - Throws: `Refusals.invalidValue`, `unknownDatabase`.
-  nonisolated(nonsending) public func get<Value>(
-    _ key: String, from keyspace: Keyspace<Value>
-  ) async throws(ClusterError) -> Value? {
-    let key = keyspace.stored(key)
-    guard let bytes = try await value(of: key) else { return nil }
-    let value: Value = try StoredJSON.decode(bytes, at: key)
-    try step { $0.readValues.note(bytes, at: key, readAs: Value.self) }
-    return value
-  }
-
-  /// All entries, in the order of their keys. The commit checks that none was added, changed or
-  /// removed, which takes time in proportion to their number.
-  ///
-  /// - Throws: As `get`; `Refusals.invalidArgument` for an empty prefix.
-  nonisolated(nonsending) public func list<Value>(
-    _ keyspace: Keyspace<Value>
-  ) async throws(ClusterError) -> [Keyspace<Value>.Entry] {
-    let stored = try await entries(under: keyspace.storedPrefix)
-    try note(stored, readAs: Value.self)
-    return try keyspace.entries(stored)
-  }
-
-  /// Stores a value at the commit.
+  /// Stores a value at the commit. If the transaction has read the key, it keeps its expiry.
   ///
   /// - Throws: `Refusals.invalidValue`, `Refusals.overLimit`; `Refusals.unknownField` if the
   ///   transaction has read the key, and the put would erase a stored field that the reading type
   ///   does not know.
-  public func put<Value>(
-    _ value: Value, at key: String, in keyspace: Keyspace<Value>
+  public func put<Space: KeyspaceProtocol>(
+    _ value: Space.Value, at key: Space.KeyArgument, in keyspace: Space
   ) throws(ClusterError) {
-    let key = keyspace.stored(key)
+    try put(value, at: keyspace.storedKey(key), in: keyspace._untyped, expiry: nil, mayKeep: true)
+  }
+
+  /// The same, and the key is deleted this long after the commit. With nil, it stays.
+  public func put<Space: KeyspaceProtocol>(
+    _ value: Space.Value, at key: Space.KeyArgument, in keyspace: Space, ttl: Duration?
+  ) throws(ClusterError) {
+    try put(
+      value, at: keyspace.storedKey(key), in: keyspace._untyped, expiry: ttl.map { .after($0) })
+  }
+
+  func put<Value>(
+    _ value: Value, at key: MetadataKey, in keyspace: Keyspace<Value>, expiry: KeyExpiry?,
+    mayKeep: Bool = false
+  ) throws(ClusterError) {
     let json = try StoredJSON.encode(value, at: key)
     try step { draft throws(ClusterError) in
-      try add(.putMetadata(key.bytes, value: json, in: key.database), to: &draft)
+      let put: Command =
+        mayKeep && draft.hasReadExpiring(key)
+        ? .putExpiring(key.bytes, value: json, in: key.database, expiry: nil)
+        : .put(key.bytes, value: json, in: key.database, expiry)
+      try add(put, to: &draft)
       try draft.readValues.check(putting: json, at: key, dropping: keyspace.droppedFields)
     }
   }
 
-  /// Removes a key at the commit, if it exists.
-  public func delete<Value>(_ key: String, from keyspace: Keyspace<Value>) throws(ClusterError) {
-    try apply(.deleteMetadata(keyspace.stored(key).bytes, in: keyspace.database))
+  /// Adds to an integer at the commit, as `CommandProposer.add` does. It reads nothing, so it causes
+  /// no conflict. A later read of the key sees the sum, and then depends on the key.
+  ///
+  /// A passed bound refuses the whole transaction with `Refusals.boundPassed`.
+  public func add<Space: KeyspaceProtocol>(
+    _ amount: Int, to key: Space.KeyArgument, in keyspace: Space, atLeast least: Int? = nil,
+    atMost most: Int? = nil, ttl: Duration? = nil
+  ) throws(ClusterError) where Space.Value == Int {
+    try step { draft throws(ClusterError) in
+      try add(
+        keyspace.addition(of: amount, to: key, atLeast: least, atMost: most, ttl: ttl), to: &draft)
+    }
   }
 
-  /// Removes all keys of a keyspace at the commit. It counts as one write.
+  /// A number that the sequence has never given. It causes no conflict. If the closure runs again,
+  /// it gets another number.
+  nonisolated(nonsending) public func next(
+    _ sequence: NumberSequence
+  ) async throws(ClusterError) -> Int {
+    let drawn: TransactionSource.Drawn
+    do { drawn = try await source.draw(from: sequence) } catch {
+      if error != .cancelled { try attempt.refuse(error) }
+      throw error
+    }
+    guard let log = drawn.log else { return drawn.number }
+    await attempt.beginRead(isOwn: !isGuest)
+    defer { attempt.endRead(isOwn: !isGuest) }
+    try step { _ throws(ClusterError) in try source.keep(to: log) }
+    return drawn.number
+  }
+
+  /// Removes a key at the commit, if it exists.
+  public func delete<Space: KeyspaceProtocol>(
+    _ key: Space.KeyArgument, from keyspace: Space
+  ) throws(ClusterError) {
+    let key = keyspace.storedKey(key)
+    try apply(.deleteMetadata(key.bytes, in: key.database))
+  }
+
+  /// Removes all keys of a keyspace at the commit, or those above `after` and below `before`. It
+  /// counts as one write.
   ///
-  /// - Throws: `Refusals.invalidArgument` for an empty prefix.
-  public func deleteAll<Value>(from keyspace: Keyspace<Value>) throws(ClusterError) {
-    try apply(.deleteMetadataPrefix(keyspace.storedPrefix.bytes, in: keyspace.database))
+  /// - Throws: `Refusals.invalidArgument` for an empty prefix without bounds.
+  public func deleteAll<Space: KeyspaceProtocol>(
+    from keyspace: Space, after: Space.KeyArgument? = nil, before: Space.KeyArgument? = nil
+  ) throws(ClusterError) {
+    try apply(keyspace.deletion(after: after, before: before))
   }
 
   /// Adds a command to the commit, such as `upsertRole` or `dropKeeping`. If the catalog refuses
@@ -138,169 +168,18 @@ extension AtomicEdit {
   }
 }
 
-// MARK: - Reading bytes
-
-extension AtomicEdit {
-  nonisolated(nonsending) private func value(
-    of key: MetadataKey
-  ) async throws(ClusterError) -> [UInt8]? {
-    let known = try step { draft throws(ClusterError) in
-      try draft.requireReadable(key.database)
-      return draft.knownValue(of: key)
-    }
-    if let known { return known }
-    return try await read(.key(key)).page.entries.first?.value
-  }
-
-  /// Reads all pages of a prefix. The commit checks them with one condition on the prefix, which
-  /// also works in a store whose `maximumFeatureLevel` is too low for conditions on ranges.
-  nonisolated(nonsending) private func entries(
-    under prefix: MetadataKey
-  ) async throws(ClusterError) -> [MetadataEntry] {
-    try step { draft throws(ClusterError) in try draft.requireReadable(prefix.database) }
-    var all = MetadataPage(entries: [], next: nil, index: .zero)
-    repeat {
-      let page = try await read(.prefix(prefix, after: all.next)).page
-      all.entries += page.entries
-      all.next = page.next
-    } while all.next != nil
-    return draft.writes.overlaying(all, of: RangeQuery(MetadataRange(under: prefix))).entries
-  }
-
-  private func note(
-    _ entries: [MetadataEntry], readAs type: any Decodable.Type
-  ) throws(ClusterError) {
-    try step { draft in
-      for entry in entries {
-        draft.readValues.note(entry.value, at: MetadataKey(of: entry), readAs: type)
-      }
-    }
-  }
-
-  /// - Parameter type: The type as which the values are decoded; nil if the listing has only keys.
-  nonisolated(nonsending) func collect<Element>(
-    _ listing: RangeListing<Element>, readAs type: (any Decodable.Type)? = nil
-  ) async throws(ClusterError) -> [Element] {
-    var listing = listing
-    while let next = listing.next {
-      let listed = try await firstPart(of: next)
-      if let type { try note(listed.entries, readAs: type) }
-      try listing.add(listed.entries, of: listed.extent)
-    }
-    return listing.elements
-  }
-
-  nonisolated(nonsending) private func firstPart(
-    of whole: RangeQuery
-  ) async throws(ClusterError) -> OwnWrites.Listed {
-    let (query, isDeleted) = try step { draft throws(ClusterError) in
-      try draft.requireReadable(whole.range.database)
-      return draft.writes.firstPart(of: whole)
-    }
-    if isDeleted {
-      return draft.writes.overlaying(MetadataPage(entries: [], next: nil, index: .zero), of: query)
-    }
-    let wider = draft.writes.widening(query)
-    return try await read(.listing(wider)) { draft, answer throws(ClusterError) in
-      try draft.note(answer, listing: query)
-    }
-  }
-
-  nonisolated(nonsending) func count(in range: MetadataRange) async throws(ClusterError) -> Int {
-    let (replaced, puts) = try step { draft throws(ClusterError) in
-      try draft.requireReadable(range.database)
-      return (draft.writes.replacedParts(of: range), draft.writes.countOfPuts(in: range))
-    }
-    guard replaced != [range] else { return puts }
-    let unknown = ([range] + replaced).filter { draft.knownCount(of: $0) == nil }
-    if !unknown.isEmpty { _ = try await read(.counts(unknown)) }
-    let counts = ([range] + replaced).compactMap(draft.knownCount)
-    guard counts.count == replaced.count + 1 else {
-      throw .other(sqlState: "08P01", message: "the member has not counted the keys")
-    }
-    return counts.dropFirst().reduce(counts[0], -) + puts
-  }
-
-  nonisolated(nonsending) private func read(
-    _ subject: CheckedRead.Subject, madeBy creation: Command? = nil
-  ) async throws(ClusterError) -> CheckedRead.Answer {
-    try await read(subject, madeBy: creation) { draft, answer throws(ClusterError) in
-      try draft.note(answer, about: subject)
-      return answer
-    }
-  }
-
-  nonisolated(nonsending) private func read<Found: Sendable>(
-    _ subject: CheckedRead.Subject, madeBy creation: Command? = nil,
-    noting note: (inout TransactionDraft, CheckedRead.Answer) throws(ClusterError) -> Found
-  ) async throws(ClusterError) -> Found {
-    await attempt.beginRead(isOwn: !isGuest)
-    defer { attempt.endRead(isOwn: !isGuest) }
-    var isPinned = false
-    let question = try step { draft throws(ClusterError) in
-      if let creation { try add(creation, to: &draft) }
-      isPinned = !draft.hasWrites
-      return draft.beginRead(of: subject)
-    }
-    let outcome: Result<CheckedRead.Answer, ClusterError>
-    do {
-      outcome = .success(try await source.answer(to: consume question, isPinned: isPinned))
-    } catch {
-      // Swift cancels an `async let` whose result is not awaited. Such a read has told the closure
-      // nothing about the state, so the attempt may still commit.
-      if error == .cancelled, creation == nil { throw error }
-      outcome = .failure(error)
-    }
-    return try step { draft throws(ClusterError) in try note(&draft, outcome.get()) }
-  }
-}
-
-// MARK: - Pages of bytes
-
-extension AtomicEdit {
-  /// An entry that the transaction has written has no index yet, and shows zero.
-  nonisolated(nonsending) func page(at key: MetadataKey) async throws(ClusterError) -> MetadataPage
-  {
-    let own = try step { draft throws(ClusterError) in
-      try draft.requireReadable(key.database)
-      return draft.writes.value(of: key)
-    }
-    guard let own else { return try await read(.key(key)).page }
-    let entry = own.map {
-      MetadataEntry(database: key.database, key: key.bytes, value: $0, index: .zero)
-    }
-    return page(of: entry.map { [$0] } ?? [], next: nil)
-  }
-
-  nonisolated(nonsending) func page(of query: RangeQuery) async throws(ClusterError) -> MetadataPage
-  {
-    var rest: RangeQuery? = query
-    var entries: [MetadataEntry] = []
-    while entries.isEmpty, let next = rest {
-      let listed = try await firstPart(of: next)
-      entries = listed.entries
-      rest = next.rest(after: listed.extent, found: 0)
-    }
-    return page(of: entries, next: rest == nil ? nil : entries.last?.key)
-  }
-
-  private func page(of entries: [MetadataEntry], next: [UInt8]?) -> MetadataPage {
-    MetadataPage(entries: entries, next: next, index: draft.reads.checkedAt ?? .zero)
-  }
-}
-
 // MARK: - Steps
 
 extension AtomicEdit {
-  private var draft: TransactionDraft { attempt.draft }
+  var draft: TransactionDraft { attempt.draft }
 
-  private func step<Answer: Sendable>(
+  func step<Answer: Sendable>(
     _ body: (inout TransactionDraft) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
     try attempt.step(body)
   }
 
-  private func add(_ command: Command, to draft: inout TransactionDraft) throws(ClusterError) {
+  func add(_ command: Command, to draft: inout TransactionDraft) throws(ClusterError) {
     guard !isGuest else { throw Refusals.nestedTransaction(command.description) }
     try draft.add(command)
   }

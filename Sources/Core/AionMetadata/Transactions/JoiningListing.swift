@@ -3,15 +3,15 @@ import AionModel
 
 /// The sequence that `plane.list` returns. If its loop begins inside the closure of a transaction,
 /// it reads through that transaction, so that the commit checks the entries.
-struct JoiningListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorProtocol, Sendable {
-  private let keyspace: Keyspace<Value>
+struct JoiningListing<Space: KeyspaceProtocol>: AsyncSequence, AsyncIteratorProtocol, Sendable {
+  private let keyspace: Space
   private let plane: any CommandProposer
   private var hasBegun = false
   /// The entries that the transaction has read, and the loop has yet to get; nil outside one.
-  private var joined: ArraySlice<Keyspace<Value>.Entry>?
-  private var plain: KeyspaceListing<Value>
+  private var joined: ArraySlice<Space.Entry>?
+  private var plain: KeyspaceListing<Space>
 
-  init(of keyspace: Keyspace<Value>, on plane: some CommandProposer) {
+  init(of keyspace: Space, on plane: some CommandProposer) {
     self.keyspace = keyspace
     self.plane = plane
     plain = KeyspaceListing(of: keyspace, on: plane)
@@ -21,7 +21,7 @@ struct JoiningListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorPr
 
   mutating func next(
     isolation actor: isolated (any Actor)?
-  ) async throws(ClusterError) -> Keyspace<Value>.Entry? {
+  ) async throws(ClusterError) -> Space.Entry? {
     if !hasBegun {
       joined = try await Self.entries(of: keyspace, in: plane.enclosingAttempt)?[...]
       hasBegun = true
@@ -31,12 +31,8 @@ struct JoiningListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorPr
   }
 
   private static func entries(
-    of keyspace: Keyspace<Value>, in attempt: Attempt?
-  ) async throws(ClusterError) -> [Keyspace<Value>.Entry]? {
-    try await attempt?.join { edit throws(ClusterError) in
-      // The condition on a prefix refuses an empty one, so all keys are listed as a range.
-      guard !keyspace.prefix.isEmpty else { return try await edit.list(keyspace, limit: .max) }
-      return try await edit.list(keyspace)
-    }
+    of keyspace: Space, in attempt: Attempt?
+  ) async throws(ClusterError) -> [Space.Entry]? {
+    try await attempt?.join { edit throws(ClusterError) in try await edit.list(keyspace) }
   }
 }

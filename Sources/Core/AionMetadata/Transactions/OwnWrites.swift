@@ -8,20 +8,26 @@ package struct OwnWrites {
   typealias Listed = (entries: [MetadataEntry], extent: MetadataRange)
 
   /// The keys that were put or deleted one by one; nil stands for a deletion. They take precedence
-  /// over `deleted`, because deleting a prefix removes the earlier values under it.
+  /// over `deleted`, because deleting a range removes the earlier values in it.
   private var values = KeyedValues<[UInt8]?>()
-  /// The prefixes that the transaction has deleted. None of them lies inside another.
+  /// The ranges that the transaction has deleted. No two of them overlap.
   private var deleted: [MetadataRange] = []
 
   package init() {}
 
-  package mutating func set(_ key: MetadataKey, to value: [UInt8]?) { values.set(key, to: value) }
+  /// - Returns: Whether the transaction has written this very key before.
+  @discardableResult
+  package mutating func set(_ key: MetadataKey, to value: [UInt8]?) -> Bool {
+    let count = values.entries.count
+    values.set(key, to: value)
+    return values.entries.count == count
+  }
 
-  mutating func deleteAll(under prefix: MetadataKey) {
-    let range = MetadataRange(under: prefix)
+  mutating func deleteAll(in range: MetadataRange) {
+    guard !range.isEmpty else { return }
     values.removeAll(in: range)
-    guard !deleted.contains(where: { $0.contains(range) }) else { return }
-    deleted = deleted.filter { !range.contains($0) } + [range]
+    let joined = deleted.filter(range.overlaps).reduce(range) { $0.spanning($1) }
+    deleted = deleted.filter { !range.overlaps($0) } + [joined]
   }
 
   /// Whether it puts or deletes this very key.
@@ -30,14 +36,14 @@ package struct OwnWrites {
   /// The value that the transaction has given the key, or `.some(nil)` if it has deleted the key.
   /// Nil if it has not touched the key, so that the stored value counts.
   func value(of key: MetadataKey) -> [UInt8]?? {
-    values.value(of: key) ?? (isUnderDeletedPrefix(key) ? .some(nil) : nil)
+    values.value(of: key) ?? (isInDeletedRange(key) ? .some(nil) : nil)
   }
 
   func touches(_ range: MetadataRange) -> Bool {
     values.entries.contains { range.contains($0.key) } || deleted.contains(where: range.overlaps)
   }
 
-  private func isUnderDeletedPrefix(_ key: MetadataKey) -> Bool {
+  private func isInDeletedRange(_ key: MetadataKey) -> Bool {
     deleted.contains { $0.contains(key) }
   }
 }
@@ -45,9 +51,8 @@ package struct OwnWrites {
 // MARK: - Listing
 
 extension OwnWrites {
-  /// Cuts the query's range where a deleted prefix begins or ends, and returns the first part. That
-  /// part either lies wholly under a deleted prefix, and needs no stored keys, or has no deleted
-  /// prefix in it.
+  /// Cuts the query's range where a deleted range begins or ends, and returns the first part. That
+  /// part either lies wholly in a deleted range, and needs no stored keys, or overlaps none.
   func firstPart(of query: RangeQuery) -> (query: RangeQuery, isDeleted: Bool) {
     var part = query
     for range in deleted where range.overlaps(query.range) {
@@ -95,7 +100,7 @@ extension OwnWrites {
   /// The parts of a range whose stored keys the transaction has deleted or overwritten. They do not
   /// overlap, so a count can subtract the stored keys of each.
   func replacedParts(of range: MetadataRange) -> [MetadataRange] {
-    let keys = values.entries.map(\.key).filter { range.contains($0) && !isUnderDeletedPrefix($0) }
+    let keys = values.entries.map(\.key).filter { range.contains($0) && !isInDeletedRange($0) }
     return deleted.filter(range.overlaps).map(range.clamped)
       + keys.sorted().map(MetadataRange.init(only:))
   }

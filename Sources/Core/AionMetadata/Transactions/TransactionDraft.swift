@@ -30,7 +30,15 @@ struct TransactionDraft {
   var readValues = ReadValues()
   /// A nil value stands for a key without one.
   private var fetched = KeyedValues<[UInt8]?>()
-  private var listedPrefixes: Set<MetadataKey> = []
+  /// The additions to keys whose values are not known. A read of such a key turns them into a
+  /// value in `writes`.
+  private var additions = KeyedValues<[Addition]>()
+  /// The keys that were read with an expiry, or that the transaction has given one.
+  private var expiring: Set<MetadataKey> = []
+  /// Whether a write may have replaced an earlier put.
+  private var hasRewrites = false
+  /// That of the state which has answered the last read.
+  private(set) var level = FeatureLevel.floor
   private var counts: [MetadataRange: Int] = [:]
   /// The databases that the transaction drops or brings back.
   private var unreadable: [DatabaseID: ClusterError] = [:]
@@ -39,14 +47,16 @@ struct TransactionDraft {
   private static var reserve: Int { 16 << 10 }
   /// The most bytes of a command about one key, besides its key and value.
   private static var framing: Int { 40 }
+  /// The further bytes of an expiry, and of the numbers of an addition.
+  private static var longestNumbers: Int { 64 }
 
   /// The batch to commit. The conditions on keys come first, because they describe the state before
   /// the transaction's writes.
   var batch: CommandBatch {
     var all: [Command] = []
     all.reserveCapacity(reads.conditions.count + commands.count)
-    for condition in reads.conditions { all.append(.check(condition)) }
-    all += commands
+    for condition in reads.conditions { all.append(.check(condition.onPrefixIfPossible)) }
+    all += hasRewrites ? commands.withoutReplacedPuts : commands
     return CommandBatch(all, expecting: catalog?.catalog, placementEpoch: catalog?.placement)
   }
 
@@ -70,6 +80,21 @@ extension TransactionDraft {
     writes.value(of: key) ?? fetched.value(of: key)
   }
 
+  /// The same, and notes that the closure gets it.
+  mutating func value(of key: MetadataKey, readAs type: any Decodable.Type) -> [UInt8]?? {
+    let known = knownValue(of: key)
+    if case let bytes?? = known { readValues.note(bytes, at: key, readAs: type) }
+    return known
+  }
+
+  func hasReadExpiring(_ key: MetadataKey) -> Bool {
+    !expiring.isEmpty && expiring.contains(key) && readValues.hasReading(at: key)
+  }
+
+  func keysWithAdditions(in range: MetadataRange) -> [[UInt8]] {
+    additions.entries.filter { !$0.value.isEmpty && range.contains($0.key) }.map(\.key.bytes)
+  }
+
   /// Nil if the range must be counted.
   func knownCount(of range: MetadataRange) -> Int? { counts[range] }
 
@@ -84,19 +109,21 @@ extension TransactionDraft {
   mutating func note(
     _ answer: CheckedRead.Answer, about subject: CheckedRead.Subject
   ) throws(ClusterError) {
-    reads.checkedAt = answer.page.index
+    noteState(of: answer)
     switch subject {
     case .nothing: break
     case .key(let key):
       guard let condition = answer.condition else { return }
-      fetched.set(key, to: answer.page.entries.first?.value)
-      try makeRoom(for: key.bytes.count)
-      if reads.conditions.isEmpty { reads.conditions.reserveCapacity(4) }
-      reads.conditions.append(condition)
-    case .prefix(let prefix, _):
-      guard let condition = answer.condition, listedPrefixes.insert(prefix).inserted else { return }
-      try makeRoom(for: prefix.bytes.count)
-      reads.conditions.append(condition)
+      try note(answer.page.entries.first, at: key, checkedBy: condition)
+    case .keys(let keys, let database):
+      var found = answer.page.entries[...]
+      for bytes in keys.prefix(answer.counts.first ?? 0) {
+        let key = MetadataKey(database: database, bytes: bytes)
+        let entry = found.first?.key == bytes ? found.popFirst() : nil
+        let own = StateCondition(.key(key, index: entry?.index ?? .zero))
+        try note(entry, at: key, checkedBy: answer.condition ?? own)
+      }
+    case .prefix: preconditionFailure("only a client of release 0.7.0 lists by a prefix")
     case .listing(let query): _ = try note(answer, listing: query)
     case .counts(let ranges): try note(answer, counting: ranges)
     case .database, .table:
@@ -106,6 +133,24 @@ extension TransactionDraft {
     }
   }
 
+  private mutating func noteState(of answer: CheckedRead.Answer) {
+    reads.checkedAt = answer.page.index
+    level = answer.level
+    for entry in answer.page.entries where entry.expiry != nil {
+      expiring.insert(MetadataKey(of: entry))
+    }
+  }
+
+  private mutating func note(
+    _ entry: MetadataEntry?, at key: MetadataKey, checkedBy condition: StateCondition
+  ) throws(ClusterError) {
+    fetched.set(key, to: entry?.value)
+    try makeRoom(for: key.bytes.count)
+    if reads.conditions.isEmpty { reads.conditions.reserveCapacity(4) }
+    reads.conditions.append(condition)
+    for addition in takeAdditions(to: key) { try note(addition) }
+  }
+
   /// - Parameter query: The listing that the closure has asked for. The member may have been asked
   ///   for more entries, to make up for those that the transaction has deleted.
   /// - Returns: The entries with the transaction's own writes, and the part of the range that they
@@ -113,7 +158,7 @@ extension TransactionDraft {
   mutating func note(
     _ answer: CheckedRead.Answer, listing query: RangeQuery
   ) throws(ClusterError) -> OwnWrites.Listed {
-    reads.checkedAt = answer.page.index
+    noteState(of: answer)
     let listed = writes.overlaying(answer.page, of: query)
     let seen = answer.page.entries.filter { listed.extent.contains(MetadataKey(of: $0)) }
     let highest = seen.map(\.index).max() ?? .zero
@@ -158,6 +203,15 @@ extension ClusterError {
 }
 
 extension StateCondition {
+  /// The same condition, in the form that a store with `maximumFeatureLevel` 5 knows, too.
+  fileprivate var onPrefixIfPossible: StateCondition {
+    guard case .range(let range, let count, let highest?) = fact,
+      case let prefix = MetadataKey(database: range.database, bytes: range.start),
+      (try? prefix.check(as: "prefix")) != nil, range == MetadataRange(under: prefix)
+    else { return self }
+    return StateCondition(.prefix(prefix, count: count, highest: highest))
+  }
+
   /// One condition for two listings of one state, if they adjoin or one is part of the other.
   fileprivate func joined(with other: StateCondition) -> StateCondition? {
     guard case .range(let first, let count, let highest?) = fact,
@@ -178,9 +232,9 @@ extension StateCondition {
 extension TransactionDraft {
   mutating func add(_ command: Command) throws(ClusterError) {
     switch command.keys {
-    case .writes(.put(let key, let value, _)): try note(value, at: key)
-    case .writes(.delete(let key, _)): try note(nil, at: key)
-    case .writes(.deleteAll(let prefix)): try noteDeletion(of: prefix)
+    case .writes(.expire), .drawsNumbers:
+      throw Refusals.invalidArgument("a transaction takes no \(command.kind)")
+    case .writes(let write): try note(write)
     // If the caller's own condition failed, the transaction would take that for a conflict, and run
     // the closure again in vain.
     case .reads: throw Self.refusal(of: command)
@@ -203,19 +257,65 @@ extension TransactionDraft {
     hasWrites = true
   }
 
+  private mutating func note(_ write: KeyWrite) throws(ClusterError) {
+    switch write {
+    case .put(let key, let value, _): try note(value, at: key)
+    case .delete(let key, _): try note(nil, at: key)
+    case .putExpiring(let key, let value, _, let expiry):
+      try note(expiry, of: key)
+      try note(value, at: key)
+    case .add(let addition):
+      try note(addition.expiry, of: addition.key)
+      try addition.key.check(as: "key")
+      try makeRoom(for: addition.key.bytes.count)
+      try note(addition)
+    case .renew(let key, _), .expire(let key): try makeRoom(for: key.bytes.count)
+    case .deleteAll(let prefix):
+      try prefix.check(as: "prefix")
+      try noteDeletion(of: MetadataRange(under: prefix))
+    case .deleteRange(let range):
+      try range.checkForDeletion()
+      try noteDeletion(of: range)
+    }
+  }
+
   private mutating func note(_ value: [UInt8]?, at key: MetadataKey) throws(ClusterError) {
     try key.check(as: "key")
     try require(value?.count ?? 0, atMost: Limits.metadataValueLength.bytes, "bytes of a value")
     try makeRoom(for: key.bytes.count + (value?.count ?? 0))
-    writes.set(key, to: value)
+    _ = takeAdditions(to: key)
+    if writes.set(key, to: value) { hasRewrites = true }
     if value == nil { readValues.forget(key) }
   }
 
-  private mutating func noteDeletion(of prefix: MetadataKey) throws(ClusterError) {
-    try prefix.check(as: "prefix")
-    try makeRoom(for: prefix.bytes.count)
-    writes.deleteAll(under: prefix)
-    readValues.forget(MetadataRange(under: prefix))
+  private mutating func note(_ expiry: KeyExpiry?, of key: MetadataKey) throws(ClusterError) {
+    try expiry?.checkTTL()
+    length += Self.longestNumbers
+    if expiry != nil { expiring.insert(key) }
+  }
+
+  private mutating func note(_ addition: Addition) throws(ClusterError) {
+    let key = addition.key
+    guard let value = knownValue(of: key) else {
+      var waiting = takeAdditions(to: key)
+      waiting.append(addition)
+      return additions.set(key, to: waiting)
+    }
+    writes.set(key, to: try addition.sum(to: value).json)
+  }
+
+  private mutating func takeAdditions(to key: MetadataKey) -> [Addition] {
+    guard let waiting = additions.value(of: key) else { return [] }
+    additions.set(key, to: [])
+    return waiting
+  }
+
+  private mutating func noteDeletion(of range: MetadataRange) throws(ClusterError) {
+    try makeRoom(for: range.start.count + (range.end?.count ?? 0))
+    hasRewrites = hasRewrites || writes.touches(range)
+    writes.deleteAll(in: range)
+    additions.removeAll(in: range)
+    readValues.forget(range)
   }
 
   private static func refusal(of command: Command) -> ClusterError {
@@ -236,8 +336,7 @@ extension TransactionDraft {
 extension TransactionDraft {
   private var readRanges: [MetadataRange] {
     reads.conditions.compactMap { condition in
-      if case .prefix(let prefix, _, _) = condition.fact { return MetadataRange(under: prefix) }
-      return if case .range(let range, _, _) = condition.fact { range } else { nil }
+      if case .range(let range, _, _) = condition.fact { range } else { nil }
     }
   }
 

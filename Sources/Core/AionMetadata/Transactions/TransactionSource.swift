@@ -26,7 +26,7 @@ final class TransactionSource: @unchecked Sendable {
   let plane: any CommandProposer
   /// The identity of `plane`, which its wrappers share.
   let identity: PlaneIdentity
-  private let client: (any GroupClient)?
+  let client: (any GroupClient)?
   /// The feed of changes, if the control plane is in this process; nil for a client.
   private let feed: ChangeFeed?
   /// The state that this attempt reads; nil before its first read, and if members answer the reads.
@@ -56,6 +56,12 @@ final class TransactionSource: @unchecked Sendable {
 
   /// Nil unless the client has left the log of this transaction.
   var refusalOfOtherLog: ClusterError? { client.flatMap { log?.refusal(after: $0.currentLog) } }
+
+  /// Binds the transaction to the log from which it has drawn a number.
+  func keep(to present: LogOfClient) throws(ClusterError) {
+    if let refusal = log?.refusal(after: present) { throw refusal }
+    log = present
+  }
 
   /// Begins an attempt. It first settles all earlier writes of this control plane that ended
   /// without an outcome, because it cannot know yet which keys the closure will read. If one of

@@ -1,13 +1,16 @@
+import AionModel
+
 #if canImport(FoundationEssentials)
   public import FoundationEssentials
 #else
   public import Foundation
 #endif
 
-/// A key, or one part of a key: a string, an integer, a `UUID`, or a type of your own.
+/// A key, or one part of a key: a string, an integer, a `UUID`, a `Date`, `Data`, or a type of your
+/// own. A `RawRepresentable` type only has to name this protocol.
 ///
-///     let snapshots = Keyspace<Snapshot>("snapshot/").within(namespace, table)
-///     try await plane.put(snapshot, at: 42, in: snapshots)
+///     struct Inode: RawRepresentable, KeyPart { let rawValue: Int }
+///     let links = Keyspace<Link>("link/").keyed(by: Inode.self, String.self)
 ///
 /// As a whole key it is stored as its `keyText`. As a part it is also escaped, so it may have any
 /// character.
@@ -33,9 +36,57 @@ extension UUID: KeyPart {
   public init?(keyText: String) { self.init(uuidString: keyText) }
 }
 
+extension Date: KeyPart {
+  /// The seconds since 1970 as an integer's text, a dot, and nine digits for the nanoseconds.
+  public var keyText: String {
+    // The subtraction is exact only from the date's own reference, which is in 2001.
+    let time = Swift.min(Swift.max(-1e18, timeIntervalSinceReferenceDate), 1e18)
+    let whole = time.rounded(.down)
+    let nanoseconds = Int(((time - whole) * 1e9).rounded())
+    let seconds = Int(whole) + Self.secondsTo2001 + nanoseconds / 1_000_000_000
+    return seconds.keyText + "." + String(1_000_000_000 + nanoseconds % 1_000_000_000).dropFirst()
+  }
+
+  public init?(keyText: String) {
+    let parts = keyText.split(separator: ".")
+    guard parts.count == 2, let seconds = Int(keyText: String(parts[0])),
+      let nanoseconds = UInt32(parts[1])
+    else { return nil }
+    let whole = Double(seconds) - Double(Self.secondsTo2001)
+    self.init(timeIntervalSinceReferenceDate: whole + Double(nanoseconds) / 1e9)
+  }
+
+  private static var secondsTo2001: Int { 978_307_200 }
+}
+
+extension Data: KeyPart {
+  /// Two lowercase hexadecimal digits for each byte.
+  public var keyText: String { [UInt8](self).hexadecimal }
+
+  public init?(keyText: String) {
+    guard let bytes = [UInt8](hexadecimal: keyText.utf8) else { return nil }
+    self.init(bytes)
+  }
+}
+
+extension KeyPart where Self: RawRepresentable, RawValue: KeyPart {
+  /// That of its raw value, so keys sort as the raw values do.
+  public var keyText: String { rawValue.keyText }
+
+  public init?(keyText: String) {
+    guard let raw = RawValue(keyText: keyText) else { return nil }
+    self.init(rawValue: raw)
+  }
+}
+
 extension Int: KeyPart {}
+extension Int8: KeyPart {}
+extension Int16: KeyPart {}
 extension Int32: KeyPart {}
 extension Int64: KeyPart {}
+extension UInt: KeyPart {}
+extension UInt8: KeyPart {}
+extension UInt16: KeyPart {}
 extension UInt32: KeyPart {}
 extension UInt64: KeyPart {}
 

@@ -8,11 +8,9 @@ public import AionModel
 ///     let acme = try await plane.get("acme", from: tenants)
 ///
 /// The key is stored as `tenant/acme`, and the value as JSON with sorted keys. A `Date` is written
-/// in ISO 8601, and `Data` in base64. Keys are compared by their bytes in UTF-8.
-public struct Keyspace<Value: Codable & Sendable>: Sendable {
-  /// A value, and its key without the prefix.
-  public typealias Entry = (key: String, value: Value)
-
+/// in ISO 8601, and `Data` in base64. Keys are compared by their bytes in UTF-8. `keyed(by:)` gives
+/// them a type.
+public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   /// The beginning of every stored key.
   public let prefix: String
   /// The database that the entries belong to. They are dropped and restored with it.
@@ -21,7 +19,7 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
   /// The function of `skippingInvalid`. If it is nil, an entry that does not decode ends its
   /// listing with an error.
   private var reportInvalid: (@Sendable (String, ClusterError) -> Void)?
-  private(set) var droppedFields: [String] = []
+  var droppedFields: [String] = []
 
   /// - Parameter prefix: End it with a separator. Otherwise `plan` also lists the keys of `planet`.
   public init(_ prefix: String, in database: DatabaseID = .cluster) {
@@ -80,39 +78,16 @@ public struct Keyspace<Value: Codable & Sendable>: Sendable {
     MetadataKey(database: database, bytes: Array((prefix + key).utf8))
   }
 
-  /// Nil if it is skipped.
-  func entry(key: [UInt8], value: [UInt8]) throws(ClusterError) -> Entry? {
-    guard let name = try name(of: key) else { return nil }
-    do throws(ClusterError) {
-      return (name, try StoredJSON.decode(value, at: MetadataKey(database: database, bytes: key)))
-    } catch {
-      try skip(name, because: error)
-      return nil
-    }
-  }
-
-  /// A stored key without the prefix; nil if it is skipped.
-  func name(of key: [UInt8]) throws(ClusterError) -> String? {
-    let own = key.dropFirst(prefix.utf8.count)
-    if let name = String(validating: own, as: UTF8.self) { return name }
-    let words = MetadataKey(database: database, bytes: key).words
-    try skip(
-      String(decoding: own, as: UTF8.self),
-      because: Refusals.invalidValue("\(words) has a key that is no UTF-8; read it as bytes"))
-    return nil
-  }
-
-  private func skip(_ name: String, because error: ClusterError) throws(ClusterError) {
+  /// Throws the error, unless this keyspace skips invalid entries.
+  func skip(_ key: [UInt8], because error: ClusterError) throws(ClusterError) {
     guard let reportInvalid else { throw error }
-    reportInvalid(name, error)
+    reportInvalid(String(decoding: key.dropFirst(prefix.utf8.count), as: UTF8.self), error)
   }
 
-  func entries(_ stored: some Sequence<MetadataEntry>) throws(ClusterError) -> [Entry] {
-    var entries: [Entry] = []
-    entries.reserveCapacity(stored.underestimatedCount)
-    for own in stored {
-      if let entry = try entry(key: own.key, value: own.value) { entries.append(entry) }
-    }
-    return entries
-  }
+  /// Not for use outside this package.
+  public var _untyped: Keyspace { self }
+  /// Not for use outside this package.
+  public func _text(of key: any KeyPart) -> String { key.keyText }
+  /// Not for use outside this package.
+  public func _key(from text: String) -> String? { text }
 }

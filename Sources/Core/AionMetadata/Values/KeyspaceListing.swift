@@ -2,13 +2,13 @@ import AionCatalog
 import AionModel
 
 /// Reads a keyspace a page at a time.
-struct KeyspaceListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorProtocol, Sendable {
-  private let keyspace: Keyspace<Value>
+struct KeyspaceListing<Space: KeyspaceProtocol>: AsyncSequence, AsyncIteratorProtocol, Sendable {
+  private let keyspace: Space
   private let plane: any CommandProposer
   private var pages: PrefixPages?
   private var entries: ArraySlice<MetadataEntry> = []
 
-  init(of keyspace: Keyspace<Value>, on plane: some CommandProposer) {
+  init(of keyspace: Space, on plane: some CommandProposer) {
     self.keyspace = keyspace
     self.plane = plane
   }
@@ -17,8 +17,10 @@ struct KeyspaceListing<Value: Codable & Sendable>: AsyncSequence, AsyncIteratorP
 
   mutating func next(
     isolation actor: isolated (any Actor)?
-  ) async throws(ClusterError) -> Keyspace<Value>.Entry? {
-    if pages == nil { pages = try await PrefixPages(under: keyspace.storedPrefix, on: plane) }
+  ) async throws(ClusterError) -> Space.Entry? {
+    if pages == nil {
+      pages = try await PrefixPages(under: keyspace._untyped.storedPrefix, on: plane)
+    }
     while true {
       if entries.isEmpty, let page = try await pages?.next() { entries = page[...] }
       guard let stored = entries.popFirst() else { return nil }

@@ -1,5 +1,5 @@
 package import AionCatalog
-public import AionModel
+package import AionModel
 
 #if canImport(FoundationEssentials)
   import FoundationEssentials
@@ -63,12 +63,5 @@ package enum StoredJSON {
   private static func place(_ path: [any CodingKey]) -> String {
     let names = path.map { key in key.intValue.map { "\($0)" } ?? key.stringValue }
     return names.isEmpty ? "the value" : "the field \(names.joined(separator: "."))"
-  }
-}
-
-extension Refusals {
-  /// A stored value is not of the type of its `Keyspace`, or a value has no form in JSON.
-  public static let invalidValue = NamedRefusal("22P02", beginning: "invalid value: ") {
-    (reason: String) in reason
   }
 }

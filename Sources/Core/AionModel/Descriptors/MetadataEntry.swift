@@ -6,8 +6,13 @@ public struct MetadataEntry: Hashable, Sendable, Codable {
   public var value: [UInt8]
   /// The log index of its last change.
   public var index: LogIndex
+  /// Nil if the key stays until it is deleted.
+  public var expiry: KeyExpiry?
 
-  package init(database: DatabaseID, key: [UInt8], value: [UInt8], index: LogIndex) {
+  package init(
+    database: DatabaseID, key: [UInt8], value: [UInt8], index: LogIndex, expiry: KeyExpiry? = nil
+  ) {
+    self.expiry = expiry
     self.database = database
     self.key = key
     self.value = value

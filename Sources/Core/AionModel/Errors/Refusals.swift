@@ -25,10 +25,16 @@ public enum Refusals {
     "database \(id) is another one in each cluster; restore it under a new id"
   }
 
+  /// A stored value is not of the type of its `Keyspace`, or a value has no form in JSON.
+  public static let invalidValue = NamedRefusal("22P02", beginning: "invalid value: ") {
+    (reason: String) in reason
+  }
+
   /// Whether only the state machine refuses with this code, in this release or a later one. Such a
   /// refusal is the outcome of a log entry.
   package static func isOfStateMachine(_ sqlState: String) -> Bool {
     sqlState.hasPrefix("ZA") || sqlState == reservedDatabase.sqlState
+      || sqlState == invalidValue.sqlState
   }
 }
 

@@ -34,6 +34,14 @@ public struct FeatureLevel: Identity {
   package static let timesKeys: FeatureLevel = 7
   /// From this level on, the drop of a database hides its keys, and copies none.
   package static let hidesKeys: FeatureLevel = 7
+  /// From this level on, a key can have an expiry.
+  package static let expiresKeys: FeatureLevel = 7
+  /// From this level on, a command can add to the integer of a key.
+  package static let addsToKeys: FeatureLevel = 7
+  /// From this level on, a command can delete a range of keys.
+  package static let deletesRanges: FeatureLevel = 7
+  /// From this level on, there are sequences.
+  package static let drawsNumbers: FeatureLevel = 7
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -45,7 +53,7 @@ public struct FeatureLevel: Identity {
     case 4: "rollbacks of members and nodes are noticed, and routes follow shards after a restore"
     case 5: "transactions on metadata, conditions in a batch, and the deletion of a prefix"
     case 6: "conditions on ranges and counts, more room for metadata, and sessions with random ids"
-    case 7: "idempotency keys last two minutes at least, and a drop takes no time for its keys"
+    case 7: "counters, sequences, keys that expire, quick drops, and lasting idempotency keys"
     default: nil
     }
   }

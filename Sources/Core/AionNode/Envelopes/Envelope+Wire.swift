@@ -51,6 +51,10 @@ extension Envelope {
     writer.bool(14, isRecovering)
     writer.varint(15, knownLevel.rawValue)
     if let timing { writer.message(16) { timing.encode(into: &$0) } }
+    if let clock {
+      writer.alwaysSint(17, clock.time.nanosecondsSince1970)
+      writer.varint(18, clock.sweptTerm.rawValue)
+    }
   }
 
   /// Reads fields to the end of the message.
@@ -64,6 +68,8 @@ extension Envelope {
     var knownLevel = FeatureLevel.first
     var body: Body?
     var timing: Timing?
+    var time: WallTime?
+    var sweptTerm = Term.zero
     while let field = try reader.next() {
       switch field.number {
       case 1: from = ReplicaID(try reader.uint64(field))
@@ -78,6 +84,8 @@ extension Envelope {
       case 16:
         var nested = try reader.message(field)
         timing = try Timing(from: &nested)
+      case 17: time = WallTime(nanosecondsSince1970: try reader.sint(field))
+      case 18: sweptTerm = Term(try reader.uint64(field))
       default: try reader.skip(field)
       }
     }
@@ -88,6 +96,7 @@ extension Envelope {
       from: from, to: to, cluster: cluster.id, incarnation: incarnation, generation: generation,
       isRecovering: isRecovering, knownLevel: knownLevel, body)
     self.timing = timing
+    clock = time.map { ClockReport(time: $0, sweptTerm: sweptTerm) }
   }
 }
 

@@ -21,6 +21,8 @@ package struct Envelope: Hashable, Sendable {
   package var body: Body
   /// Only with a heartbeat, its reply or a granted vote.
   package var timing: Timing?
+  /// Only beside `timing`. The process adds it, because a `Node` reads no clock.
+  package var clock: ClockReport?
 
   package init(
     from: ReplicaID, to: ReplicaID, cluster: ClusterID, incarnation: Incarnation,
@@ -56,6 +58,19 @@ package struct Envelope: Hashable, Sendable {
     case snapshotProgress(SnapshotProgress)
     /// A recovering member asks the leader to record its new incarnation in the log.
     case readmission(Readmission)
+  }
+}
+
+/// What the members tell each other for the expiry of keys.
+package struct ClockReport: Hashable, Sendable {
+  /// The sender's wall clock.
+  package let time: WallTime
+  /// The newest term whose leader is known to have deleted the keys that were overdue at its start.
+  package let sweptTerm: Term
+
+  package init(time: WallTime, sweptTerm: Term) {
+    self.time = time
+    self.sweptTerm = sweptTerm
   }
 }
 

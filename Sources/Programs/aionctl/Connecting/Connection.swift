@@ -219,7 +219,7 @@ extension RemoteControlPlane {
     switch refusal {
     case .notLeader, .unreachable: break
     // The text of a command's refusal is part of the log's state, so the advice is added here.
-    case Refusals.overLimit where refusal.message.hasPrefix("bytes of all metadata"):
+    case Refusals.overLimit where refusal.isOfFullRoom:
       return "metadata is full, and nothing was written; aionlog usage DIR shows which prefixes "
         + "take the room, and aionctl metadata room sets it"
     default: return nil

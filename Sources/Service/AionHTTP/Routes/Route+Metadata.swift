@@ -64,7 +64,7 @@ extension Route {
     return Scan(
       candidates: { state, after in
         let entries = state.metadataRecords.elements(in: range.after(after)).lazy.map {
-          ($0.key.bytes, Optional($0.value.record.entry))
+          ($0.key.bytes, Optional(state.entry(of: $0.value.record)))
         }
         return isReversed ? entries.reversed() : entries
       },

@@ -3,7 +3,7 @@ package import AionModel
 
 extension RemoteControlPlane: Settler {
   /// Not for use outside this package.
-  public var _parts: _PlaneParts { _PlaneParts(settler: self) }
+  public var _parts: _PlaneParts { _PlaneParts(settler: self, numbers: writes.numbers) }
 
   package var hasUnsettledWrites: Bool { writes.hasUnsettledWrites }
   package var unsettledFootprint: WriteFootprint { writes.unsettledFootprint }
@@ -50,7 +50,7 @@ extension RemoteControlPlane: Settler {
 
 extension CachedControlPlane: Settler {
   /// Not for use outside this package.
-  public var _parts: _PlaneParts { _PlaneParts(settler: self) }
+  public var _parts: _PlaneParts { _PlaneParts(settler: self, numbers: remote.writes.numbers) }
 
   package var hasUnsettledWrites: Bool { unsettled.hasUnsettledWrites }
   package var unsettledFootprint: WriteFootprint { unsettled.unsettledFootprint }

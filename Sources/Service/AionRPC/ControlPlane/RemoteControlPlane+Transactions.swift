@@ -1,5 +1,5 @@
 package import AionCatalog
-package import AionMetadata
+import AionMetadata
 package import AionModel
 
 extension RemoteControlPlane: GroupClient {

@@ -59,8 +59,10 @@ struct ChangeSender: Sendable {
     _ read: ChangePage, of watch: ChangeWatch, asked index: LogIndex
   ) async throws(ClusterError) {
     var page = read
+    var groupLevel = FeatureLevel.floor
     if client.knownLevel < .newest, !page.changes.isEmpty {
       let state = try await service.snapshot(.local(atLeast: page.through))
+      groupLevel = state.featureLevel
       let level = client.knownLevel
       if let last = page.changes.last(where: { !$0.canBeFollowed(knowing: level, in: state) }) {
         throw .compacted(asked: index, oldest: last.index.next)
@@ -71,7 +73,7 @@ struct ChangeSender: Sendable {
     var part = WireWriter()
     let count = page.changes.count + page.entries.count
     for place in 0..<count {
-      let (last, bytes) = field(at: place, of: page, by: watch)
+      let (last, bytes) = field(at: place, of: page, by: watch, in: groupLevel)
       part.raw(bytes)
       // A refusal may repeat the longest name of its batch. The client would end its connection at
       // such a frame, again and again.
@@ -88,7 +90,7 @@ struct ChangeSender: Sendable {
 
   /// One change, as a field of its page. A page has either batches or entries.
   private func field(
-    at place: Int, of page: ChangePage, by watch: ChangeWatch
+    at place: Int, of page: ChangePage, by watch: ChangeWatch, in level: FeatureLevel
   ) -> (LogIndex, [UInt8]) {
     if page.changes.isEmpty {
       let change = page.entries[place]
@@ -101,9 +103,10 @@ struct ChangeSender: Sendable {
     }
     let change = page.changes[place]
     func encode() -> [UInt8] {
-      guard let shown = client.readsPasswords ? change : change.hidingPasswords() else { return [] }
+      let allowed = client.readsPasswords ? change : change.hidingPasswords()
+      guard let shown = allowed?.readable(at: client.knownLevel, in: level) else { return [] }
       var writer = WireWriter()
-      writer.message(1) { shown.readable(at: client.knownLevel).encode(into: &$0) }
+      writer.message(1) { shown.encode(into: &$0) }
       return writer.take()
     }
     let form = SharedEncodings.Form.wire(showsPasswords: client.readsPasswords, client.knownLevel)

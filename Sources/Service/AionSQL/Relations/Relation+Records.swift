@@ -196,7 +196,7 @@ extension TableDescriptor {
   }
 }
 
-extension MetadataEntry {
+extension MetadataRecord.Entry {
   fileprivate func value(ofColumn column: Int) -> SQLValue {
     switch column {
     case 0: SQLValue(database.rawValue)

@@ -32,6 +32,7 @@ struct DeleteMetadata: CatalogCommand {
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     try target.key.check(as: "key")
     if let record = try target.record(in: state) { state.remove(record) }
+    state.endExpiry(of: target.key)
     return .done
   }
 }

@@ -44,17 +44,26 @@ struct PutMetadata: CatalogCommand {
   }
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
+    try store(in: &state)
+    state.endExpiry(of: target.key)
+    return .done
+  }
+
+  /// Checks and writes the entry, and leaves its expiry as it is.
+  ///
+  /// - Parameter reserve: By how much it may exceed the room.
+  @inline(__always)
+  func store(in state: inout ClusterState, reserve: ByteCount = .zero) throws(ClusterError) {
     try checkLengths()
     try state.snapshot.requireMetadata(in: target.key.database)
     // Most puts need not look at the entry that they replace.
     if target.expected != nil || !state.snapshot.hasMetadataRoom(for: length) {
       let current = try target.record(in: state)
-      try state.snapshot.requireMetadataRoom(for: length - (current?.length ?? 0))
+      try state.snapshot.requireMetadataRoom(for: length - (current?.length ?? 0), beside: reserve)
     }
-    let entry = MetadataEntry(
+    let entry = MetadataRecord.Entry(
       database: target.key.database, key: target.key.bytes, value: value, index: state.index)
     state.put(MetadataRecord(entry: entry))
-    return .done
   }
 }
 
@@ -98,15 +107,29 @@ extension MetadataTarget {
 extension CommandProposer {
   /// Stores a value of the engine under a key.
   ///
-  /// - Parameter index: The index that the entry must have; `LogIndex.zero` if it must not exist.
+  /// - Parameters:
+  ///   - index: The index that the entry must have; `LogIndex.zero` if it must not exist.
+  ///   - expiry: Without it the key stays, also if it had an expiry.
   /// - Returns: The new index of the entry.
   /// - Throws: `Refusals.changedSince`, `Refusals.overLimit`, `unknownDatabase`.
   @discardableResult
   public func putMetadata(
     _ key: [UInt8], value: [UInt8], in database: DatabaseID = .cluster,
-    expecting index: LogIndex? = nil
+    expecting index: LogIndex? = nil, expiry: KeyExpiry? = nil
   ) async throws(ClusterError) -> LogIndex {
     try PutMetadata(target: .init(key, in: database, expecting: index), value: value).checkLengths()
-    return try await propose(.putMetadata(key, value: value, in: database, expecting: index)).index
+    try expiry?.checkTTL()
+    return try await propose(.put(key, value: value, in: database, expecting: index, expiry)).index
+  }
+}
+
+extension Command {
+  /// A plain put unless there is an expiry, so that it needs no more than feature level 6.
+  package static func put(
+    _ key: [UInt8], value: [UInt8], in database: DatabaseID, expecting index: LogIndex? = nil,
+    _ expiry: KeyExpiry?
+  ) -> Command {
+    guard let expiry else { return .putMetadata(key, value: value, in: database, expecting: index) }
+    return .putExpiring(key, value: value, in: database, expecting: index, expiry: expiry)
   }
 }

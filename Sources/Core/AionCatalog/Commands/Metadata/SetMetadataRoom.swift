@@ -57,8 +57,12 @@ extension ClusterSnapshot {
 
   /// - Parameter growth: In bytes; negative if the metadata shrinks.
   /// - Throws: `Refusals.overLimit`.
-  package func requireMetadataRoom(for growth: Int) throws(ClusterError) {
-    try require(metadataLength.bytes + growth, atMost: metadataRoom.bytes, "bytes of all metadata")
+  package func requireMetadataRoom(
+    for growth: Int, beside reserve: ByteCount = .zero
+  ) throws(ClusterError) {
+    try require(
+      metadataLength.bytes + growth, atMost: (metadataRoom + reserve).bytes,
+      ClusterError.allMetadata)
   }
 }
 
@@ -72,5 +76,37 @@ extension CommandProposer {
   ///   above `Limits.largestMetadataRoom`.
   public func setMetadataRoom(_ room: ByteCount) async throws(ClusterError) {
     _ = try await propose(.setMetadataRoom(room))
+  }
+}
+
+/// How much of the room for metadata is taken.
+public struct MetadataUsage: Hashable, Sendable {
+  /// The keys and values, and 128 bytes for each entry.
+  public let used: ByteCount
+  /// The most that they may take; `setMetadataRoom` changes it.
+  public let room: ByteCount
+}
+
+extension CommandProposer {
+  /// How much of the room for metadata is taken. It reads no key.
+  public func metadataUsage() async throws(ClusterError) -> MetadataUsage {
+    let usage = try await ask(MetadataUsageQuery(prefix: .init(database: .cluster, bytes: [])))
+    return MetadataUsage(used: usage.length, room: usage.room)
+  }
+}
+
+extension ClusterError {
+  fileprivate static let allMetadata = "bytes of all metadata"
+
+  package var isOfFullRoom: Bool {
+    Refusals.overLimit ~= self && message.hasPrefix(Self.allMetadata)
+  }
+
+  /// The refusal of a full room with what a program can do. The state machine's own text cannot
+  /// change, because sessions store it.
+  package var withAdviceOnRoom: ClusterError {
+    let advice = "; delete keys, or raise that limit with setMetadataRoom"
+    guard isOfFullRoom, !message.hasSuffix(advice) else { return self }
+    return .other(sqlState: sqlState, message: message + advice)
   }
 }

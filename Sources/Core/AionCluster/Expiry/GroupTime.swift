@@ -1,0 +1,56 @@
+import AionCatalog
+import AionModel
+import AionNode
+import Synchronization
+
+/// What a member knows of the time of its group. The member's thread writes it, from the envelopes
+/// and the changes of leader that it sees, and any thread reads it.
+final class GroupTime: Sendable {
+  private struct State {
+    var clocks = VoterClocks()
+    var leadership = NodeLeadership(role: .follower, leader: nil, term: .zero)
+    /// The newest term whose leader has deleted the keys that were overdue when it took over.
+    var sweptTerm = Term.zero
+  }
+
+  let clock = KeyClock()
+  private let state = Mutex(State())
+
+  var clocks: VoterClocks { state.withLock { $0.clocks } }
+  var term: Term { state.withLock { $0.leadership.term } }
+
+  /// Nil unless this member leads.
+  var termStart: LogIndex? {
+    state.withLock { $0.leadership.role == .leader ? $0.leadership.termStart : nil }
+  }
+
+  /// Whether a confirmed read can show no key that was overdue at the last election.
+  var isSwept: Bool { state.withLock { $0.sweptTerm >= max($0.leadership.term, 1) } }
+
+  func note(_ leadership: NodeLeadership) { state.withLock { $0.leadership = leadership } }
+
+  func noteSweep(in term: Term) { state.withLock { $0.sweptTerm = max($0.sweptTerm, term) } }
+
+  func noteSweep(of termStart: LogIndex) {
+    let leadership = state.withLock { $0.leadership }
+    if leadership.termStart == termStart { noteSweep(in: leadership.term) }
+  }
+
+  func note(_ report: ClockReport, of member: ReplicaID) {
+    let now = clock.monotonic
+    state.withLock { $0.clocks.note(report.time, of: member, at: now) }
+    noteSweep(in: report.sweptTerm)
+  }
+
+  /// Adds this member's report to heartbeats, their replies and votes. So a new leader knows the
+  /// clocks of a majority from its first moment.
+  func reporting(in envelopes: [Envelope]) -> [Envelope] {
+    guard envelopes.contains(where: { $0.timing != nil }) else { return envelopes }
+    let report = ClockReport(time: clock.wall, sweptTerm: state.withLock { $0.sweptTerm })
+    var reporting = envelopes
+    for place in envelopes.indices where envelopes[place].timing != nil {
+      reporting[place].clock = report
+    }
+    return reporting
+  }
+}

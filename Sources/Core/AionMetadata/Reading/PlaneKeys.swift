@@ -1,0 +1,61 @@
+import AionCatalog
+import AionModel
+
+/// The reads of a control plane. In the closure of a transaction, they are that transaction's.
+struct PlaneKeys: KeySource {
+  let plane: any CommandProposer
+
+  nonisolated(nonsending) func value(
+    of key: MetadataKey, readAs type: any Decodable.Type
+  ) async throws(ClusterError) -> [UInt8]? {
+    let joined: [UInt8]?? = try await plane.enclosingAttempt?.join {
+      edit throws(ClusterError) -> [UInt8]? in try await edit.value(of: key, readAs: type)
+    }
+    if let joined { return joined }
+    return try await plane.read(MetadataQuery(key: key)).entries.first?.value
+  }
+
+  nonisolated(nonsending) func values(
+    of keys: [[UInt8]], in database: DatabaseID, readAs type: any Decodable.Type
+  ) async throws(ClusterError) -> [[UInt8]?] {
+    let scope = ReadScope.keys(.range(MetadataRange(around: keys, in: database)))
+    if plane.enclosingAttempt == nil,
+      case .state(let state) = try await PageSource(plane, for: scope)
+    {
+      return try state.values(of: keys, in: database)
+    }
+    // A transaction keeps to one state, also if the values need several requests.
+    return try await onlyRefusing {
+      try await plane.atomically { try await $0.values(of: keys, in: database, readAs: type) }
+    }
+  }
+
+  nonisolated(nonsending) func collect<Element: Sendable>(
+    _ listing: RangeListing<Element>, readAs type: (any Decodable.Type)?
+  ) async throws(ClusterError) -> [Element] {
+    let joined = try await plane.enclosingAttempt?.join { edit throws(ClusterError) in
+      try await edit.collect(listing, readAs: type)
+    }
+    if let joined { return joined }
+    return try await PageSource(plane, for: listing.next?.scope ?? .nothing).collect(listing)
+  }
+
+  nonisolated(nonsending) func count(in range: MetadataRange) async throws(ClusterError) -> Int {
+    let joined = try await plane.enclosingAttempt?.join { edit throws(ClusterError) in
+      try await edit.count(in: range)
+    }
+    if let joined { return joined }
+    let query = CountQuery(of: range)
+    return try await PageSource(plane, for: query.scope).answer(to: query)
+  }
+}
+
+/// For a transaction of the library's own, whose closure throws nothing but `ClusterError`.
+nonisolated(nonsending) func onlyRefusing<Answer>(
+  _ transaction: nonisolated(nonsending) () async throws -> Answer
+) async throws(ClusterError) -> Answer {
+  do { return try await transaction() } catch {
+    guard let refusal = error as? ClusterError else { preconditionFailure("a read threw \(error)") }
+    throw refusal
+  }
+}

@@ -1,0 +1,125 @@
+package import AionCatalog
+import AionModel
+
+/// What the calls on keys take: a `Keyspace`, or a `TypedKeyspace`. Conform no type of your own.
+public protocol KeyspaceProtocol<Key, Value>: Sendable {
+  /// The keys of listed entries: a string for a `Keyspace`, and the parts for a `TypedKeyspace`.
+  associatedtype Key: Sendable
+  /// What a call takes as a key: any `KeyPart` for a `Keyspace`, and `Key` for a `TypedKeyspace`.
+  associatedtype KeyArgument: Sendable
+  /// The type of the values.
+  associatedtype Value: Codable & Sendable
+
+  /// Not for use outside this package.
+  var _untyped: Keyspace<Value> { get }
+  /// Not for use outside this package.
+  func _text(of key: KeyArgument) -> String
+  /// Not for use outside this package.
+  func _key(from text: String) -> Key?
+}
+
+extension KeyspaceProtocol {
+  /// A value, and its key without the prefix.
+  public typealias Entry = (key: Key, value: Value)
+
+  package func storedKey(_ key: KeyArgument) -> MetadataKey { _untyped.stored(_text(of: key)) }
+
+  /// Nil if it is skipped.
+  func entry(key: [UInt8], value: [UInt8]) throws(ClusterError) -> Entry? {
+    guard let own = try self.key(stored: key) else { return nil }
+    let stored = MetadataKey(database: _untyped.database, bytes: key)
+    do throws(ClusterError) { return (own, try StoredJSON.decode(value, at: stored)) } catch {
+      try _untyped.skip(key, because: error)
+      return nil
+    }
+  }
+
+  /// Nil if it is skipped.
+  func key(stored key: [UInt8]) throws(ClusterError) -> Key? {
+    let keyspace = _untyped
+    let text = String(validating: key.dropFirst(keyspace.prefix.utf8.count), as: UTF8.self)
+    if let own = text.flatMap(_key(from:)) { return own }
+    let words = MetadataKey(database: keyspace.database, bytes: key).words
+    let flaw = text == nil ? "no UTF-8; read it as bytes" : "no \(Key.self) in its stored form"
+    try keyspace.skip(key, because: Refusals.invalidValue("\(words) has a key that is \(flaw)"))
+    return nil
+  }
+
+  func range(after: KeyArgument?, before: KeyArgument?) -> MetadataRange {
+    MetadataRange(under: _untyped.storedPrefix).after(after.map { storedKey($0).bytes })
+      .before(before.map { storedKey($0).bytes })
+  }
+
+  func entries(
+    after: KeyArgument?, before: KeyArgument?, reversed: Bool, limit: Int
+  ) throws(ClusterError) -> RangeListing<Entry> {
+    let query = RangeQuery(
+      range(after: after, before: before), isReversed: reversed, limit: try checked(limit))
+    return RangeListing(of: query) { stored throws(ClusterError) in
+      try entry(key: stored.key, value: stored.value)
+    }
+  }
+
+  func keys(
+    after: KeyArgument?, before: KeyArgument?, reversed: Bool, limit: Int
+  ) throws(ClusterError) -> RangeListing<Key> {
+    let query = RangeQuery(
+      range(after: after, before: before), isReversed: reversed, limit: try checked(limit),
+      omitsValues: true)
+    return RangeListing(of: query) { stored throws(ClusterError) in try key(stored: stored.key) }
+  }
+
+  /// Without bounds it is the deletion of a prefix, which needs no more than feature level 6.
+  func deletion(after: KeyArgument?, before: KeyArgument?) -> Command {
+    let prefix = _untyped.storedPrefix
+    guard after != nil || before != nil else {
+      return .deleteMetadataPrefix(prefix.bytes, in: prefix.database)
+    }
+    let range = range(after: after, before: before)
+    return .deleteMetadataRange(from: range.start, before: range.end, in: range.database)
+  }
+
+  func storedKeys(_ keys: [KeyArgument]) throws(ClusterError) -> [[UInt8]] {
+    try require(keys.count, atMost: Limits.commandsPerBatch, "keys of one get")
+    let stored = keys.map { storedKey($0).bytes }
+    let length = stored.reduce(0) { $0 + $1.count }
+    try require(length, atMost: Limits.commandBatchLength.bytes, "bytes of the keys of one get")
+    return stored
+  }
+
+  func decoded(_ values: [[UInt8]?], at keys: [[UInt8]]) throws(ClusterError) -> [Value?] {
+    try zip(keys, values).map { key, bytes throws(ClusterError) -> Value? in
+      try decoded(bytes, at: MetadataKey(database: _untyped.database, bytes: key))
+    }
+  }
+
+  func decoded(_ bytes: [UInt8]?, at key: MetadataKey) throws(ClusterError) -> Value? {
+    guard let bytes else { return nil }
+    return try StoredJSON.decode(bytes, at: key) as Value
+  }
+
+  private func checked(_ limit: Int) throws(ClusterError) -> Int {
+    guard limit >= 0 else { throw Refusals.invalidArgument("the limit of a listing is \(limit)") }
+    return limit
+  }
+}
+
+extension KeyspaceProtocol where Value == Int {
+  func addition(
+    of amount: Int, to key: KeyArgument, atLeast least: Int?, atMost most: Int?, ttl: Duration?
+  ) throws(ClusterError) -> Command {
+    let key = storedKey(key)
+    try key.check(as: "key")
+    return .addToMetadata(
+      key.bytes, amount: amount, in: key.database, atLeast: least, atMost: most,
+      expiry: try KeyExpiry(after: ttl))
+  }
+}
+
+extension KeyExpiry {
+  init?(after ttl: Duration?) throws(ClusterError) {
+    guard let ttl else { return nil }
+    self = .after(ttl)
+    try checkTTL()
+  }
+}
