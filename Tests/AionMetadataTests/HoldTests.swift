@@ -10,12 +10,6 @@ struct HoldTests {
   private let long = Duration.seconds(3_600)
   private let stranger = HoldOwner(name: "stranger", token: "0", ttlMillis: 100)
 
-  private func untilCancelled() async {
-    let (never, end) = AsyncStream<Void>.makeStream()
-    for await _ in never {}
-    end.finish()
-  }
-
   private func expectLoss(_ work: () async throws -> Void) async {
     let error = await #expect(throws: ClusterError.self) { try await work() }
     #expect(error.map { Refusals.holdLost ~= $0 } == true, "\(String(describing: error))")
@@ -104,7 +98,7 @@ struct HoldTests {
       var wrappedPlane: (any CommandProposer)? { plane }
 
       func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-        guard case .putMetadata? = batch.commands.last else { return try plane.propose(batch) }
+        guard case .putExpiring? = batch.commands.last else { return try plane.propose(batch) }
         throw Refusals.invalidArgument("the token is withdrawn")
       }
       func snapshot() -> ClusterSnapshot { plane.snapshot() }
@@ -130,7 +124,7 @@ struct HoldTests {
       var wrappedPlane: (any CommandProposer)? { plane }
 
       func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-        guard case .putMetadata? = batch.commands.last else { return try plane.propose(batch) }
+        guard case .putExpiring? = batch.commands.last else { return try plane.propose(batch) }
         await hang()
         throw .cancelled
       }

@@ -119,6 +119,12 @@ extension RemoteConfiguration {
   }
 }
 
+func withScratchFolder(_ body: (String) async throws -> Void) async throws {
+  let members = try LoopbackMembers()
+  defer { members.remove() }
+  try await body(members.folder)
+}
+
 let numbers = Keyspace<Int>("n/")
 
 func words(_ entries: [(key: String, value: Int)]) -> String {

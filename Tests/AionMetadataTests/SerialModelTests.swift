@@ -26,6 +26,9 @@ struct SerialModelTests {
     case put(String, Int)
     case delete(String)
     case deleteAll(String)
+    case many([String])
+    case add(String, Int)
+    case deleteRange(Bounds)
 
     private static let keys = ["a", "aa", "ab", "b", "ba", "bb", "c", "ca", "d"]
 
@@ -34,7 +37,10 @@ struct SerialModelTests {
       func key() -> String { Self.keys[below(Self.keys.count)] }
       let bounds = Bounds(after: below(2) == 0 ? nil : key(), before: below(2) == 0 ? nil : key())
       self =
-        switch isWrite ? below(8) : 8 + below(10) {
+        switch isWrite ? below(12) - 4 : 8 + below(11) {
+        case -4 ..< -1: .add(key(), below(20) - 10)
+        case -1: .deleteRange(bounds)
+        case 18: .many([key(), key(), key()])
         case 0..<5: .put(key(), below(1_000))
         case 5, 6: .delete(key())
         case 7: .deleteAll(key())
@@ -62,6 +68,10 @@ struct SerialModelTests {
       case .put(let key, let value): try edit.put(value, at: key, in: numbers)
       case .delete(let key): try edit.delete(key, from: numbers)
       case .deleteAll(let prefix): try edit.deleteAll(from: Keyspace<Int>("n/" + prefix))
+      case .many(let keys): return "\(try await edit.get(keys, from: numbers))"
+      case .add(let key, let amount): try edit.add(amount, to: key, in: numbers)
+      case .deleteRange(let own):
+        try edit.deleteAll(from: numbers, after: own.after, before: own.before)
       }
       return ""
     }
@@ -77,6 +87,9 @@ struct SerialModelTests {
       case .put(let key, let value): model[key] = value
       case .delete(let key): model[key] = nil
       case .deleteAll(let prefix): model = model.filter { !$0.key.hasPrefix(prefix) }
+      case .many(let keys): return "\(keys.map { model[$0] })"
+      case .add(let key, let amount): model[key, default: 0] += amount
+      case .deleteRange(let own): for key in own.keys(of: model) { model[key] = nil }
       }
       return ""
     }
@@ -85,7 +98,11 @@ struct SerialModelTests {
     var command: Command? {
       func stored(_ key: String) -> [UInt8] { Array("n/\(key)".utf8) }
       return switch self {
-      case .get, .whole, .list, .count: nil
+      case .get, .whole, .list, .count, .many: nil
+      case .add(let key, let amount): .addToMetadata(stored(key), amount: amount)
+      case .deleteRange(let own):
+        .deleteMetadataRange(
+          from: stored(own.after ?? "") + [0], before: stored(own.before ?? "z"))
       case .put(let key, let value): .putMetadata(stored(key), value: Array("\(value)".utf8))
       case .delete(let key): .deleteMetadata(stored(key))
       case .deleteAll(let prefix): .deleteMetadataPrefix(stored(prefix))

@@ -3,7 +3,7 @@ import AionModel
 import AionRPC
 import Testing
 
-@Suite("Callers from before the floor", .timeLimit(.minutes(5)))
+@Suite("Callers of earlier releases", .timeLimit(.minutes(5)))
 struct EarlierClientTests {
   private func refusal(of caller: Hello.Caller, knowing level: FeatureLevel) -> String? {
     var hello = Hello(cluster: nil, caller: caller, frameLimit: .mebibytes(1))
@@ -33,5 +33,37 @@ struct EarlierClientTests {
     #expect(changes == state)
     await plane.close()
     await endpoint.close()
+  }
+
+  @Test("A cache of level 6 follows additions, expiry and holds, and fetches the state only once")
+  func cacheOfFloor() async throws {
+    let group = SharedPlane()
+    let (old, new) = try await (group.serve(2, clientLevel: .floor), group.serve(1))
+    let (reader, writer) = (RemoteControlPlane(to: old), RemoteControlPlane(to: new))
+    let cache = try await CachedControlPlane.start(reader)
+    let numbers = Keyspace<Int>("n/")
+    try await writer.add(2, to: "sum", in: numbers)
+    _ = try? await writer.add(1, to: "sum", in: numbers, atMost: 2)
+    _ = try await writer.next(NumberSequence("id"))
+    let key = Array("n/short".utf8)
+    let index = try await writer.putMetadata(
+      key, value: [49], expiry: .unlessRenewed(within: .seconds(9)))
+    let renewed = try await writer.propose(.renewMetadata(key, expecting: index)).index
+    for since in [index, renewed] {
+      group.apply(CommandBatch(.expireMetadata(key, in: .cluster, since: since)))
+    }
+    try await writer.setMetadataRoom(writer.metadataUsage().used)
+    try await writer.whileHolding("job", in: Keyspace("hold/")) { _ in
+      _ = try? await writer.put(1, at: "more", in: numbers)
+    }
+    _ = try? await writer.put(1, at: "more", in: numbers)
+    try await writer.add(1, to: "sum", in: numbers)
+    var sums = cache.observe("sum", in: numbers).makeAsyncIterator()
+    while try await sums.next(isolation: nil) != 3 {}
+    #expect(try await cache.keys(Keyspace<Int>("")) == ["n/sum"])
+    #expect(cache.activity.snapshots == 1)
+    cache.close()
+    for plane in [reader, writer] { await plane.close() }
+    for endpoint in [old, new] { await endpoint.close() }
   }
 }
