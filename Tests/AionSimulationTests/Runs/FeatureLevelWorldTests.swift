@@ -8,12 +8,12 @@ import Testing
 
 @Suite("Worlds that reach the newest feature level", .sweep)
 struct FeatureLevelWorldTests {
-  @Test("Their clients carry out every command of level 2")
+  @Test("Their clients carry out every command of level 2, and those on keys of level 7")
   func commands() {
     var missing: [String] {
       let seen = NotingWorkload.carriedOut.withLock { $0 }
-      return Command.kinds.filter { (32...46).contains($0.field) && !seen.contains($0.name) }
-        .map(\.name)
+      return Command.kinds.filter { (32...46).contains($0.field) || (64...70).contains($0.field) }
+        .map(\.name).filter { !seen.contains($0) }
     }
     for seed in 1...20 as ClosedRange<UInt64> where !missing.isEmpty {
       var scenario = Scenario(seed: seed, isLite: true)

@@ -8,6 +8,7 @@ struct CatalogCommands {
   /// The feature level of the group.
   private(set) var level = FeatureLevel.first
   private var tables = TableCommands()
+  private var keys = KeyCommands()
   /// The newest registration of each node that a client has seen.
   private var registrations: [NodeID: NodeRegistration] = [:]
   /// Padding that makes snapshots and logs grow.
@@ -25,10 +26,12 @@ struct CatalogCommands {
     for (command, outcome) in zip(batch.commands, applied.outcomes) {
       if case .raiseFeatureLevel(let raised) = command { level = max(level, raised) }
       tables.note(command, outcome, at: applied.index)
+      keys.note(command, outcome, at: applied.index)
     }
   }
 
   func batch(at now: WallTime, _ generator: inout SplitMix64) -> CommandBatch {
+    if level >= .expiresKeys, generator.below(5) == 0 { return keys.batch(at: now, &generator) }
     if level >= .checksConditions, generator.below(10) == 0 {
       return tables.transaction(&generator)
     }

@@ -18,6 +18,7 @@ package struct CatalogWorkload: Workload {
   private var begun = Count()
   private var recorder = HistoryRecorder()
   private var sightings = CatalogSightings()
+  private var numbers = GivenNumbers()
   private var maintenance: CatalogMaintenance
   /// The batch of plans that is being proposed.
   private var maintaining: CommandBatch?
@@ -119,6 +120,11 @@ package struct CatalogWorkload: Workload {
         let complaint = maintenance.complaint()
       {
         return Complaint(.stateInvariant, complaint)
+      }
+      if case .write(let batch, _, _) = operation.request,
+        let complaint = numbers.note(batch, applied)
+      {
+        return complaint
       }
       return note(CatalogVersions(applied)) ?? sightings.note(applied)
     case .applied(_, .failure(let error), _): return complaint(about: error)
