@@ -213,16 +213,4 @@ final class MetadataToolTests {
 
 extension MemberServer {
   fileprivate var values: [[UInt8]] { member.snapshot().metadata(prefix: []).entries.map(\.value) }
-
-  /// - Returns: The output; after a failure, the errors.
-  @discardableResult
-  fileprivate func metadata(
-    _ line: String, input: String = "", exiting code: Int32 = 0
-  ) async throws -> String {
-    let words = "metadata \(line) -s \(address) --timeout 120".split(separator: " ").map(
-      String.init)
-    let run = try await Program.run("aionctl", words, input: input.utf8)
-    #expect(run.exitCode == code, "\(line): \(run.errors)")
-    return code == 0 ? run.output : run.errors
-  }
 }
