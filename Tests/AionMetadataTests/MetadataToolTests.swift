@@ -162,9 +162,9 @@ final class MetadataToolTests {
       #expect(try await server.metadata("room --json").contains(#""room":268435456"#))
       try await server.metadata("room 200")
       try await server.metadata("put a 1")
-      #expect(
-        try await server.metadata("put b 1", exiting: 1).contains(
-          "aionctl -s \(server.address) metadata room"))
+      let refusal = try await server.metadata("put b 1", exiting: 1)
+      #expect(refusal.contains("that limit with aionctl -s \(server.address) metadata room"))
+      #expect(!refusal.contains("setMetadataRoom"))
       #expect(try await server.metadata("room 100", exiting: 1).contains("delete keys first"))
       #expect(try await server.metadata("room 3GiB", exiting: 64).contains("0 to 2GiB"))
     }

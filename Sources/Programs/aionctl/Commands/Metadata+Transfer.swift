@@ -75,7 +75,8 @@ extension Metadata {
             _ = try await fencing.run(on: plane) { try await plane.propose(CommandBatch(batch)) }
           } catch {
             guard written > 0 else { throw error }
-            throw ExitCode.doneInPart("after \(written) of \(total) keys: \(error); run it again")
+            let reason = (error as? ClusterError)?.forOperator ?? "\(error)"
+            throw ExitCode.doneInPart("after \(written) of \(total) keys: \(reason); run it again")
           }
           written += batch.count
           if written < total { StandardError.print("aionctl: \(written) of \(total) keys") }

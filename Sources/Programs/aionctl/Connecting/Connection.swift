@@ -181,7 +181,8 @@ struct Connection: ParsableArguments {
       }
       let advice = await plane.advice(after: refusal, remembering: memory)
       await close()
-      let message = "aionctl: \(refusal)" + (advice.map { "\naionctl: \($0.shown)" } ?? "")
+      let message =
+        "aionctl: \(refusal.forOperator)" + (advice.map { "\naionctl: \($0.shown)" } ?? "")
       StandardError.print(JSONMessages.line(Message.connected(message), sqlState: refusal.sqlState))
       throw ExitCode(refusal.isUnknowable ? 2 : 1)
     }
@@ -221,7 +222,7 @@ extension RemoteControlPlane {
     // The text of a command's refusal is part of the log's state, so the advice is added here.
     case Refusals.overLimit where refusal.isOfFullRoom:
       return "metadata is full, and nothing was written; aionlog usage DIR shows which prefixes "
-        + "take the room, and aionctl metadata room sets it"
+        + "take the room"
     default: return nil
     }
     guard let cluster else { return nil }
@@ -246,6 +247,12 @@ extension ExitCode {
 }
 
 extension ClusterError {
+  /// Its description, in which the advice for a full room names a command and no Swift function.
+  var forOperator: String {
+    guard isOfFullRoom else { return description }
+    return withAdviceOnRoom.description.replacing("setMetadataRoom", with: "aionctl metadata room")
+  }
+
   /// Whether the error is about the connection, or leaves the outcome open: it is no answer.
   var isUnknowable: Bool {
     // Class 08: connection exceptions.
