@@ -1,3 +1,4 @@
+import AionCatalog
 import AionMetadata
 import AionModel
 import AionOutput
@@ -15,6 +16,8 @@ struct Sheet {
     case list([String])
     /// For JSON only.
     case object([(String, Cell)])
+    /// For JSON only, as it is.
+    case verbatim(JSONValue)
     /// JSON leaves its member out.
     case absent
 
@@ -63,6 +66,11 @@ extension Sheet {
     add(column: text, values.map { $0.plainText.map { .text($0) } ?? .absent })
     add(column: base64, values.map { $0.unlessText.map { .text(Base64.encode($0)) } ?? .absent })
   }
+
+  /// For JSON: the expiry of each entry that has one.
+  mutating func add(expiriesOf entries: [MetadataEntry]) {
+    add(column: "expiry", entries.map { $0.expiry.map { .verbatim($0.json) } ?? .absent })
+  }
 }
 
 // MARK: - For people
@@ -106,7 +114,7 @@ extension Sheet {
 extension Sheet.Cell {
   fileprivate var shown: String {
     switch self {
-    case .none, .object, .absent: "-"
+    case .none, .object, .verbatim, .absent: "-"
     case .text(let text): text.isEmpty ? "\"\"" : text
     case .number(let number): String(number)
     case .size(let size): size.description
@@ -121,7 +129,7 @@ extension Sheet.Cell {
   fileprivate var isNumber: Bool {
     switch self {
     case .number, .size: true
-    case .none, .text, .flag, .list, .object, .absent: false
+    case .none, .text, .flag, .list, .object, .verbatim, .absent: false
     }
   }
 }
@@ -180,6 +188,7 @@ extension Sheet.Cell {
     case .flag(let flag): .flag(flag)
     case .list(let list): .list(list.map(JSONValue.text))
     case .object(let members): .object(members.map { .init($0, $1.json) })
+    case .verbatim(let value): value
     }
   }
 }

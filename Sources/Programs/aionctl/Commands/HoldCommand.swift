@@ -48,13 +48,13 @@ struct HoldCommand: AsyncParsableCommand {
 
   func validate() throws {
     guard !command.isEmpty else { throw ValidationError("give a command after --") }
-    _ = try (place(), time(ttl, "--ttl", atLeast: 0.1), time(killAfter, "--kill-after"))
+    _ = try (place(), times())
   }
 
   func run() async throws {
     // The parser has replaced the bytes that are not UTF-8, which a file's name may have.
     let words = Array(ArgumentCheck.arguments.suffix(command.count))
-    let child = ChildCommand(words, killAfter: try time(killAfter, "--kill-after"))
+    let child = ChildCommand(words, killAfter: try times().killAfter)
     ChildCommand.trapSignals()
     let ending = try await connection.run { plane in
       let holding = Task { try await run(child, on: plane) }
@@ -83,8 +83,8 @@ struct HoldCommand: AsyncParsableCommand {
       StandardError.print("aionctl: waiting for \(key.shown), which '\(owner.name.shown)' holds")
     }
     return try await plane.whileHolding(
-      rest, in: owners, as: name ?? ChildCommand.nameOfParent, ttl: time(ttl, "--ttl"),
-      timeToEnd: time(killAfter, "--kill-after")
+      rest, in: owners, as: name ?? ChildCommand.nameOfParent, ttl: times().ttl,
+      timeToEnd: times().killAfter
     ) { [key] hold in
       let fence = HoldFence(key: key, index: hold.index, cluster: plane.cluster)
       return await child.run(adding: try fence.variables(inside: outer)) { hold.timeLeft }
@@ -97,12 +97,10 @@ struct HoldCommand: AsyncParsableCommand {
     return (Keyspace(""), text)
   }
 
-  private func time(_ text: String, _ option: String, atLeast least: Double = 0) throws -> Duration
-  {
-    guard let seconds = ConnectionSettings.seconds(in: text), (least...86_400).contains(seconds)
-    else {
-      throw ValidationError("\(option) is a time such as 500ms or 10s, from \(least) s to a day")
-    }
-    return .seconds(seconds)
+  private func times() throws -> (ttl: Duration, killAfter: Duration) {
+    (
+      try Duration(argument: ttl, of: "--ttl", atLeast: 0.1),
+      try Duration(argument: killAfter, of: "--kill-after")
+    )
   }
 }

@@ -36,7 +36,7 @@ extension Metadata {
     static let configuration = CommandConfiguration(
       commandName: "list",
       abstract: "List entries of one state, in the order of their keys.",
-      discussion: "A table shows the beginning of each value, JSON all of it.")
+      discussion: "A table shows the beginning of each value, JSON all of it, and the expiry.")
 
     @OptionGroup var bounds: Bounds
     @Option(help: "The most entries to list. (default: all)") var limit: UInt32?
@@ -57,9 +57,11 @@ extension Metadata {
         guard keysOnly else {
           return Metadata.sheet(of: entries, isCut: connection.printing.format == .table)
         }
-        return Sheet(
+        var sheet = Sheet(
           columns: ["key", "index"],
           rows: entries.map { [.text($0.key.escaped), .number($0.index.rawValue)] })
+        if connection.printing.format == .json { sheet.add(expiriesOf: entries) }
+        return sheet
       }
     }
   }

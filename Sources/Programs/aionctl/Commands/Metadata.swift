@@ -38,7 +38,9 @@ struct Metadata: AsyncParsableCommand {
         .text(entry.key.escaped), .number(entry.index.rawValue),
         .size(ByteCount(entry.value.count)), .text(isCut ? value.cut(to: ByteCount(60)) : value))
     }
-    if !isCut { sheet.add(plain: entries.map(\.value), text: "text", base64: "base64") }
+    guard !isCut else { return sheet }
+    sheet.add(plain: entries.map(\.value), text: "text", base64: "base64")
+    sheet.add(expiriesOf: entries)
     return sheet
   }
 
@@ -78,6 +80,12 @@ struct Metadata: AsyncParsableCommand {
     var file: String?
     @Option(help: "The index that the entry must have; 0 if it must not exist.")
     var expect: UInt64?
+    @Option(
+      help: .init(
+        "Delete the key after this time, such as 90s or 7d. Without it the key stays, also if it "
+          + "had an expiry.", valueName: "time"),
+      transform: { try Duration(ttl: $0) })
+    var ttl: Duration?
     @OptionGroup var conditions: Conditions
     @OptionGroup var fencing: Fencing
     @OptionGroup var place: Place
@@ -95,9 +103,9 @@ struct Metadata: AsyncParsableCommand {
       let read = try file.map { try [UInt8](file: $0, Limits.metadataValueLength) }
       try await connection.show(in: fencing.cluster()) { plane in
         let database = try await place.id(on: plane)
-        let put = Command.putMetadata(
+        let put = Command.put(
           key, value: read ?? Array((value ?? "").utf8), in: database,
-          expecting: expect.map { LogIndex($0) })
+          expecting: expect.map { LogIndex($0) }, ttl.map(KeyExpiry.after))
         try MetadataKey(database: database, bytes: key).check(as: "key")
         let batch = try conditions.batch(of: put, in: database)
         let index = try await fencing.run(on: plane) { try await plane.propose(batch).index }
