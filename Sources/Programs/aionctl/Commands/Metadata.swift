@@ -13,7 +13,8 @@ struct Metadata: AsyncParsableCommand {
       entry's last change.
       """,
     subcommands: [
-      List.self, Count.self, Get.self, Put.self, Delete.self, Watch.self, Export.self, Import.self,
+      List.self, Count.self, Get.self, Put.self, Add.self, Delete.self, Watch.self, Export.self,
+      Import.self,
       Room.self,
     ],
     defaultSubcommand: List.self)

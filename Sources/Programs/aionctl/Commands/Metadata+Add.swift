@@ -1,0 +1,77 @@
+import AionCatalog
+import AionModel
+import AionOutput
+import AionRPC
+import AionText
+import ArgumentParser
+
+extension Metadata {
+  struct Add: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+      commandName: "add",
+      abstract: "Add to the integer of a key, and print the sum.",
+      usage: "aionctl metadata add [<options>] <key> <amount>",
+      discussion: """
+        A key that does not exist counts as 0. Additions do not conflict with each other. The exit \
+        code is 1, and nothing changes, if the sum would pass a bound or not fit into 64 bits, or \
+        if the value is no integer.
+        """)
+
+    @Argument(help: "The key.") var key: String
+    // As an ordinary argument, -5 would be refused as an unknown option.
+    @Argument(parsing: .allUnrecognized, help: "An integer, such as 1 or -4096.")
+    var amount: [String] = []
+    @Option(
+      parsing: .unconditional,
+      help: .init("Refuse an increase that would end above this.", valueName: "integer"))
+    var atMost: Int?
+    @Option(
+      parsing: .unconditional,
+      help: .init("Refuse a decrease that would end below this.", valueName: "integer"))
+    var atLeast: Int?
+    @Option(
+      help: .init(
+        "If this creates the key, delete it after this time. A key that exists keeps its expiry.",
+        valueName: "time"),
+      transform: { try Duration(ttl: $0) })
+    var ttl: Duration?
+    @OptionGroup var conditions: Conditions
+    @OptionGroup var fencing: Fencing
+    @OptionGroup var place: Place
+    @OptionGroup var connection: Connection
+
+    func run() async throws {
+      let (key, amount) = (try [UInt8](argument: key), try integer())
+      let applied = try await connection.run(in: fencing.cluster()) { plane in
+        let database = try await place.id(on: plane)
+        try MetadataKey(database: database, bytes: key).check(as: "key")
+        let addition = Command.addToMetadata(
+          key, amount: amount, in: database, atLeast: atLeast, atMost: atMost,
+          expiry: ttl.map(KeyExpiry.after))
+        let batch = try conditions.batch(of: addition, in: database)
+        return try await fencing.run(on: plane) { try await plane.propose(batch) }
+      }
+      guard let sum = applied.outcomes.last?.sum else {
+        StandardError.print("aionctl: the answer lacks the sum; read it with aionctl metadata get")
+        throw ExitCode(2)
+      }
+      guard connection.printing.format == .json else { return StandardOutput.print("\(sum)") }
+      var sheet = Sheet("sum", "index")
+      sheet.add(.verbatim(.number(Int64(sum))), .number(applied.index.rawValue))
+      connection.printing.print(sheet)
+    }
+
+    func validate() throws { _ = try integer() }
+
+    private func integer() throws -> Int {
+      let words = amount.filter { $0 != "--" }
+      if let option = words.first(where: { $0.hasPrefix("--") }) {
+        throw ValidationError("Unknown option '\(option.shown)'")
+      }
+      guard words.count == 1, let number = Int(words[0]) else {
+        throw ValidationError("give one amount after the key: an integer such as 1 or -4096")
+      }
+      return number
+    }
+  }
+}

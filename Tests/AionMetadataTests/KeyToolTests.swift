@@ -1,0 +1,45 @@
+import AionServer
+import Foundation
+import ServerSupport
+import TestSupport
+import Testing
+
+@Suite("Counters, many keys and ranges in aionctl", .serialized, .timeLimit(.minutes(5)))
+final class KeyToolTests {
+  private let members: LoopbackMembers
+
+  init() throws { members = try LoopbackMembers() }
+  deinit { members.remove() }
+
+  @Test("An addition prints its sum, and takes negative amounts and bounds")
+  func addition() async throws {
+    try await members.withServer { server in
+      let first = try await server.metadata("add n 5 --ttl 1h")
+      #expect(first == "5\n")
+      #expect(try await server.metadata("add n -15 --at-least -10") == "-10\n")
+      #expect(try await server.metadata("add n -1 --at-least -10", exiting: 1).contains("ZA143"))
+      #expect(try await server.metadata("add n 11 --at-most 0", exiting: 1).contains("ZA143"))
+      #expect(try await server.metadata("add n --if m=0 --json -- -1").contains(#""sum":-11"#))
+      #expect(server.member.snapshot().metadata([0x6E])?.expiry?.ttl == .seconds(3_600))
+    }
+  }
+
+  @Test("An addition needs one integer", arguments: ["", "1.5", "1 2", "1 --at-mots"])
+  func wrongAmount(words: String) async throws {
+    try await members.withServer { server in
+      try await server.metadata("add n " + words, exiting: 64)
+    }
+  }
+
+  @Test("An addition under a hold is refused once the hold is gone")
+  func fencedAddition() async throws {
+    try await members.withServer { server in
+      let script = """
+        $CTL metadata add n 1; $CTL metadata delete job --unfenced; $CTL metadata add n 1; echo $?
+        $CTL metadata get n
+        """
+      let ended = try await server.aionctl("hold job --ttl 1d", running: script)
+      #expect(ended.output == "1\n1\n1")
+    }
+  }
+}
