@@ -42,4 +42,29 @@ final class KeyToolTests {
       #expect(ended.output == "1\n1\n1")
     }
   }
+
+  @Test("A get of several keys prints them in the order given, and names the missing ones")
+  func manyKeys() async throws {
+    try await members.withServer { server in
+      try await server.metadata("put a 1")
+      try await server.metadata("put b 2")
+      let all = try await server.metadata("get b a --json")
+      #expect(all.matches(of: /"text":"(\d)"/).map { $0.1 } == ["2", "1"])
+      let some = try await server.aionctl("metadata get a c b --json")
+      #expect(some.exitCode == 1)
+      #expect(some.output.matches(of: /"text":"(\d)"/).map { $0.1 } == ["1", "2"])
+      #expect(some.errors.contains("there is no key c"))
+    }
+  }
+
+  @Test("A get of several keys has all values, also if they exceed one answer")
+  func longValues() async throws {
+    try await members.withServer { server in
+      let keys = (0..<24).map { "k\($0)" }
+      let value = [UInt8](repeating: 0x61, count: 200_000)
+      for key in keys { try await server.member.putMetadata(Array(key.utf8), value: value) }
+      let table = try await server.metadata("get " + keys.joined(separator: " "))
+      #expect(table.matches(of: /k\d+/).map { String($0.output) } == keys)
+    }
+  }
 }

@@ -1,4 +1,5 @@
 import AionCatalog
+import AionMetadata
 import AionModel
 import AionOutput
 import AionRPC
@@ -48,25 +49,38 @@ struct Metadata: AsyncParsableCommand {
   struct Get: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "get",
-      abstract: "Print the value of a key; exit code 1 if there is none.",
-      discussion: [UInt8].printingHelp)
+      abstract:
+        "Print the value of a key, or the entries of several; exit code 1 if one is missing.",
+      discussion: """
+        \([UInt8].printingHelp)
 
-    @Argument(help: "The key.") var key: String
+        Several keys are read from one state. Those that exist are printed as by list, in the \
+        order given.
+        """)
+
+    @Argument(help: .init("One key or more.", valueName: "key")) var keys: [String]
     @OptionGroup var place: Place
     @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 
     func run() async throws {
-      let key = try [UInt8](argument: key)
-      let entry = try await connection.run { plane in
+      let keys = try keys.map { try [UInt8](argument: $0) }
+      let entries = try await connection.run { plane -> [MetadataEntry] in
         let plane = try await reading.source(in: plane)
-        return try await plane.metadata(key, in: place.id(on: plane))
+        let database = try await place.id(on: plane)
+        if keys.count > 1 { return try await plane.entriesOfOneState(at: keys, in: database) }
+        return try await plane.metadata(keys[0], in: database).map { [$0] } ?? []
       }
-      guard let entry else {
-        StandardError.print("aionctl: there is no key \(key.escaped)")
-        throw ExitCode(1)
+      let printing = connection.printing
+      if keys.count > 1 {
+        printing.print(Metadata.sheet(of: entries, isCut: printing.format == .table))
+      } else if let entry = entries.first {
+        printing.print(entry.value, orInJSON: Metadata.sheet(of: entries))
       }
-      connection.printing.print(entry.value, orInJSON: Metadata.sheet(of: [entry]))
+      let found = Set(entries.map(\.key))
+      let missing = keys.filter { !found.contains($0) }
+      for key in missing { StandardError.print("aionctl: there is no key \(key.escaped)") }
+      if !missing.isEmpty { throw ExitCode(1) }
     }
   }
 
