@@ -25,17 +25,25 @@ struct Export: ParsableCommand {
   @Flag(help: "Only the key that equals the prefix.")
   var exact = false
 
+  @Option(help: "Only keys above this one.")
+  var after: String?
+
+  @Option(help: "Only keys below this one.")
+  var before: String?
+
   @Flag(help: "Write the messages as JSON, too.")
   var json = false
 
   func run() throws {
     try reportingFaults {
+      let (after, before) = (try after.map(KeySelection.bytes), try before.map(KeySelection.bytes))
       let (state, bytes, database) = try selection.read()
       let prefix = MetadataKey(database: database ?? .cluster, bytes: bytes)
       var output = Output()
       var count = 0
-      for (key, stored) in state.snapshot.metadataRecords.elements(under: prefix) {
-        if exact, key != prefix { break }
+      let whole = exact ? MetadataRange(only: prefix) : MetadataRange(under: prefix)
+      let range = whole.after(after).before(before)
+      for (key, stored) in state.snapshot.metadataRecords.elements(in: range) {
         output.line(MetadataLine(key: key.bytes, value: stored.record.entry.value).json.description)
         count += 1
       }

@@ -21,9 +21,7 @@ struct KeySelection: ParsableArguments {
 
   /// - Returns: With the database, if one is named.
   func read() throws -> (state: StateAtMoment, prefix: [UInt8], database: DatabaseID?) {
-    guard let bytes = [UInt8](escaped: prefix) else {
-      throw ValidationError(#"in '\#(prefix.shown)', write a backslash as \\, and a byte as \xNN"#)
-    }
+    let bytes = try Self.bytes(of: prefix)
     let state = try StateAtMoment(in: directory, at: at?.moment, includesUndecided: true)
     if let remark = state.remarkOnUndecided { StandardError.print("aionlog: \(remark)") }
     guard let database else { return (state, bytes, nil) }
@@ -35,5 +33,12 @@ struct KeySelection: ParsableArguments {
       throw ValidationError("there is no database '\(database.shown)' at entry \(snapshot.applied)")
     }
     return (state, bytes, id)
+  }
+
+  static func bytes(of key: String) throws -> [UInt8] {
+    guard let bytes = [UInt8](escaped: key) else {
+      throw ValidationError(#"in '\#(key.shown)', write a backslash as \\, and a byte as \xNN"#)
+    }
+    return bytes
   }
 }
