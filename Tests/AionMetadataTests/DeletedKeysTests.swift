@@ -61,6 +61,35 @@ final class DeletedKeysTests {
     }
   }
 
+  @Test("The deletion of a range asks first, and its line brings back only that range")
+  func undoRange() async throws {
+    try await members.withServer { server in
+      for key in ["a", "t/1", "t/2", "t/3", "t/4"] {
+        try await server.member.putMetadata(Array(key.utf8), value: [])
+      }
+      func present() -> [String] {
+        server.member.snapshot().metadata(prefix: []).entries.map {
+          String(decoding: $0.key, as: UTF8.self)
+        }
+      }
+      let line = "aionctl metadata delete --prefix t/ --before t/3"
+      let question = try await run(line, on: server, exiting: 1).errors
+      #expect(question.contains("2 keys under t/ and below t/3, add --yes"))
+      let said = try await run(line + " --yes", on: server).errors
+      #expect(said.contains("2 keys at entry"))
+      #expect(present() == ["a", "t/3", "t/4"])
+      _ = try await run("aionctl metadata delete --after t/3 --yes", on: server)
+      #expect(present() == ["a", "t/3"])
+      _ = try await run(try #require(said.firstMatch(of: /aionlog export .*/)).0, on: server)
+      #expect(present() == ["a", "t/1", "t/2", "t/3"])
+      for wrong in [
+        "", "--after ''", "--after b --before a", "t/ --after t/1", "--prefix --after a",
+      ] {
+        _ = try await run("aionctl metadata delete --yes " + wrong, on: server, exiting: 64)
+      }
+    }
+  }
+
   @Test("That line reaches its own server, and keeps later writes and holds")
   func undoBesideWrites() async throws {
     try await members.withServer { server in

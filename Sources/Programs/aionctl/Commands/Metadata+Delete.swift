@@ -8,77 +8,133 @@ extension Metadata {
   struct Delete: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "delete",
-      abstract: "Remove a key with its value, or all keys under a prefix.",
+      abstract: "Remove a key with its value, or all keys under a prefix or in a range.",
       discussion: """
+        --after and --before name a range, as for list: of all keys, or with --prefix of those \
+        that begin with KEY.
+
         It says on standard error how many keys it took, and how aionlog export brings them back \
         from a member's log or from a backup.
         """)
 
-    @Argument(help: "The key.") var key: String
+    @Argument(help: "The key.") var key: String?
     @Flag(help: "Remove all keys that begin with KEY, at once.") var prefix = false
-    @Flag(name: .shortAndLong, help: "Do not ask before --prefix.") var yes = false
+    @Option(help: "Remove the keys above this one, at once.") var after: String?
+    @Option(help: "Remove the keys below this one, at once.") var before: String?
+    @Flag(name: .shortAndLong, help: "Do not ask before a prefix or a range.") var yes = false
     @Option(help: "The index that the entry must have.") var expect: UInt64?
     @OptionGroup var conditions: Conditions
     @OptionGroup var fencing: Fencing
     @OptionGroup var place: Place
     @OptionGroup var connection: Connection
 
+    private var hasBounds: Bool { after != nil || before != nil }
+    private var isOfOneKey: Bool { !prefix && !hasBounds }
+
     func validate() throws {
-      if prefix, expect != nil { throw ValidationError("--expect is for one key; use --if-prefix") }
+      if key == nil, prefix || !hasBounds {
+        throw ValidationError("give a key, a prefix with --prefix, or --after or --before")
+      }
+      if key != nil, hasBounds, !prefix {
+        throw ValidationError("add --prefix for a range under that prefix, or leave the key out")
+      }
+      if !isOfOneKey, expect != nil {
+        throw ValidationError(
+          "--expect is for one key; use \(hasBounds ? "--if-range" : "--if-prefix")")
+      }
+      // It is more likely an unset variable than a wish to delete all keys.
+      if after == "" || before == "" {
+        throw ValidationError("--after or --before is empty; give it a key, or leave it out")
+      }
+      if hasBounds, try range(in: .cluster).isEmpty {
+        throw ValidationError(
+          "no key can be \(try words()); bounds are complete keys, and --after is the lower"
+        )
+      }
     }
 
     func run() async throws {
-      let key = try [UInt8](argument: key)
+      let key = try [UInt8](argument: key ?? "")
       let options = try connection.repeated() ?? "-s \(ConnectionSettings.local)"
       let report = try await connection.run(in: fencing.cluster()) { plane in
         let database = try await place.id(on: plane)
-        try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")
-        if prefix, !yes { try await confirmDeletion(under: key, in: database, on: plane) }
-        let command: Command =
-          prefix
-          ? .deleteMetadataPrefix(key, in: database)
-          : .deleteMetadata(key, in: database, expecting: expect.map { LogIndex($0) })
-        let query = MetadataUsageQuery(prefix: MetadataKey(database: database, bytes: key))
-        let before = prefix ? try? await plane.ask(query) : nil
-        let batch = try conditions.batch(of: command, in: database)
-        let applied = try await fencing.run(on: plane) { try await plane.propose(batch) }
-        guard applied.hasChanges else {
-          return "there was no key \(prefix ? "under " : "")\(key.escaped)"
+        if self.key != nil {
+          try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")
         }
-        return "deleted \(amount(before, at: applied.index)) at entry \(applied.index). "
-          + wayBack(for: key, in: database, to: applied.index.previous, by: options)
+        let range = try range(in: database)
+        if !isOfOneKey, !yes {
+          let count = try await plane.ask(CountQuery(of: range))
+          try Question.confirmDrop(of: "\(counted(count, "key")) \(try words())")
+        }
+        let count = isOfOneKey ? nil : await count(range, on: plane)
+        let batch = try conditions.batch(of: command(for: key, range), in: database)
+        let applied = try await fencing.run(on: plane) { try await plane.propose(batch) }
+        guard applied.hasChanges else { return "there was no key \(try words())" }
+        return "deleted \(amount(count, at: applied.index)) at entry \(applied.index). "
+          + (try wayBack(in: database, to: applied.index.previous, by: options))
       }
       StandardError.print("aionctl: \(report)")
     }
 
-    /// The outcome of the command has no number, so the keys were counted just before.
-    private func amount(_ before: MetadataUsageQuery.Answer?, at index: LogIndex) -> String {
-      guard let before else { return prefix ? "the keys" : "1 key" }
+    private func range(in database: DatabaseID) throws -> MetadataRange {
+      try MetadataRange(under: MetadataKey(database: database, bytes: [UInt8](argument: key ?? "")))
+        .after(after.map { try [UInt8](argument: $0) })
+        .before(before.map { try [UInt8](argument: $0) })
+    }
+
+    /// The key, or a text such as `under log/ and below log/7`.
+    private func words() throws -> String {
+      try [(prefix ? "under " : "", key), ("above ", after), ("below ", before)]
+        .compactMap { word, key in try key.map { word + (try [UInt8](argument: $0).escaped) } }
+        .joined(separator: " and ")
+    }
+
+    private func command(for key: [UInt8], _ range: MetadataRange) -> Command {
+      let database = range.database
+      if hasBounds {
+        return .deleteMetadataRange(from: range.start, before: range.end, in: database)
+      }
+      if prefix { return .deleteMetadataPrefix(key, in: database) }
+      return .deleteMetadata(key, in: database, expecting: expect.map { LogIndex($0) })
+    }
+
+    /// The outcome of a deletion has no number, so the keys are counted just before.
+    private func count(
+      _ range: MetadataRange, on plane: RemoteControlPlane
+    ) async -> (keys: Int, index: LogIndex)? {
+      var read = CheckedRead()
+      read.subject = .counts([range])
+      guard let answer = try? await plane.ask(read), let keys = answer.counts.first else {
+        return nil
+      }
+      return (keys, answer.page.index)
+    }
+
+    private func amount(_ count: (keys: Int, index: LogIndex)?, at index: LogIndex) -> String {
+      guard let count else { return isOfOneKey ? "1 key" : "the keys" }
       // The one entry between the two opens this program's session.
-      return (index > before.index.next.next ? "about " : "") + counted(before.keys, "key")
+      return (index > count.index.next.next ? "about " : "") + counted(count.keys, "key")
     }
 
     private func wayBack(
-      for key: [UInt8], in database: DatabaseID, to index: LogIndex, by connection: String
-    ) -> String {
+      in database: DatabaseID, to index: LogIndex, by connection: String
+    ) throws -> String {
       let place = database.isCluster ? "" : " --database \(database.rawValue)"
-      // A leading dash would be read as an option.
-      let word =
-        key.first == UInt8(ascii: "-") ? #"\x2d"# + Array(key.dropFirst()).escaped : key.escaped
+      let keys = try [(" ", key), (" --after ", after), (" --before ", before)]
+        .compactMap { option, key in try key.map { option + (try Self.word(for: $0)) } }.joined()
       return """
         To undo that, with a member's data directory:
-          aionlog export DIR \(shellWord(word))\(prefix ? "" : " --exact")\(place) --at \(index) \
+          aionlog export DIR\(keys)\(isOfOneKey ? " --exact" : "")\(place) --at \(index) \
         | aionctl metadata import - --missing\(place) \(connection)
         If its log no longer reaches back, name a backup for DIR, without --at.
         """
     }
 
-    private func confirmDeletion(
-      under prefix: [UInt8], in database: DatabaseID, on plane: RemoteControlPlane
-    ) async throws {
-      let page = try await plane.metadata(prefix: prefix, in: database)
-      let keys = (page.next == nil ? "" : "over ") + counted(page.entries.count, "key")
-      try Question.confirmDrop(of: "\(keys) under \(prefix.escaped)")
+    private static func word(for argument: String) throws -> String {
+      let key = try [UInt8](argument: argument)
+      // A leading dash would be read as an option.
+      return shellWord(
+        key.first == UInt8(ascii: "-") ? #"\x2d"# + Array(key.dropFirst()).escaped : key.escaped)
     }
   }
 }
