@@ -17,7 +17,7 @@ struct ExportSpool {
 
   mutating func add(_ entries: [MetadataEntry]) throws(ClusterError) {
     for entry in entries {
-      for part in [entry.key, Self.line(entry.key, entry.value)] {
+      for part in [entry.key, Self.line(entry.key, entry.value, entry.expiry)] {
         withUnsafeBytes(of: UInt32(part.count)) { chunk += $0 }
         chunk += part
       }
@@ -49,7 +49,7 @@ struct ExportSpool {
     }
     func emitEdits(before key: [UInt8]?) {
       while let (edited, last) = edit, key.map(edited.bytes.lexicographicallyPrecedes) != false {
-        if let value = last.value { emit(Self.line(edited.bytes, value)) }
+        if let value = last.value { emit(Self.line(edited.bytes, value, last.expiry)) }
         edit = edits.next()
       }
     }
@@ -68,9 +68,9 @@ struct ExportSpool {
     StandardOutput.write(output)
   }
 
-  private static func line(_ key: [UInt8], _ value: [UInt8]) -> [UInt8] {
+  private static func line(_ key: [UInt8], _ value: [UInt8], _ expiry: KeyExpiry?) -> [UInt8] {
     var line: [UInt8] = []
-    MetadataLine(key: key, value: value).json.write(to: &line)
+    MetadataLine(key: key, value: value, expiry: expiry).json.write(to: &line)
     line.append(UInt8(ascii: "\n"))
     return line
   }

@@ -65,7 +65,11 @@ extension MetadataLine {
     }
     guard case .object(let members) = parsed.content else { throw refusal("it is no object") }
     var texts: [String: String] = [:]
-    for member in members {
+    let expiries = members.filter { $0.name == "expiry" }
+    guard expiries.count <= 1 else { throw refusal(#""expiry" is given twice"#) }
+    let expiry = try expiries.first.map { member throws(ClusterError) in try KeyExpiry(member.value)
+    }
+    for member in members where member.name != "expiry" {
       let name = JSONValue.text(String(member.name.prefix(64)))
       guard ["key", "text", "base64"].contains(member.name) else {
         throw refusal("\(name) is unknown")
@@ -90,6 +94,31 @@ extension MetadataLine {
     }
     try MetadataKey(database: .cluster, bytes: key).check(as: "key")
     try require(value.count, atMost: Limits.metadataValueLength.bytes, "bytes of a value")
-    self.init(key: key, value: value)
+    self.init(key: key, value: value, expiry: expiry)
+  }
+}
+
+extension KeyExpiry {
+  /// One of the two forms that an export writes.
+  fileprivate init(_ json: ParsedJSON) throws(ClusterError) {
+    var members: [ParsedJSON.Member] = []
+    if case .object(let all) = json.content { members = all }
+    func member(_ name: String) -> ParsedJSON.Content? {
+      members.first { $0.name == name }?.value.content
+    }
+    if members.count == 1, case .text(let text)? = member("deadline"),
+      let deadline = WallTime(written: text)
+    {
+      self = .at(deadline)
+    } else if members.count == 2, case .flag(true)? = member("needsRenewal"),
+      case .number(let text)? = member("ttlMillis"), let millis = Int64(text)
+    {
+      self = KeyExpiry(ttlMillis: millis, deadline: nil, needsRenewal: true)
+      try checkTTL()
+    } else {
+      throw Refusals.invalidArgument(
+        #"write "expiry" as {"deadline":"2027-03-01T12:00:00Z"}, or as "#
+          + #"{"ttlMillis":10000,"needsRenewal":true}"#)
+    }
   }
 }

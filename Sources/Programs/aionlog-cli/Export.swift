@@ -10,8 +10,8 @@ struct Export: ParsableCommand {
     commandName: "export",
     abstract: "Print keys and values as they were, for aionctl metadata import.",
     discussion: """
-      A line is a JSON object with the key, and the value as text or else in base64. Without \
-      --database it prints the keys of the cluster.
+      A line is a JSON object with the key, the value as text or else in base64, and any expiry. \
+      Without --database it prints the keys of the cluster.
 
       Examples:
         aionlog export /var/lib/aion tenant/ --at 10m | aionctl metadata import - --missing
@@ -44,7 +44,9 @@ struct Export: ParsableCommand {
       let whole = exact ? MetadataRange(only: prefix) : MetadataRange(under: prefix)
       let range = whole.after(after).before(before)
       for (key, stored) in state.snapshot.metadataRecords.elements(in: range) {
-        output.line(MetadataLine(key: key.bytes, value: stored.record.entry.value).json.description)
+        let line = MetadataLine(
+          key: key.bytes, value: stored.record.entry.value, expiry: state.snapshot.expiry(of: key))
+        output.line(line.json.description)
         count += 1
       }
       output.flush()

@@ -1,4 +1,4 @@
-import AionModel
+package import AionModel
 
 /// What has changed under a prefix since the first of its pages was read.
 ///
@@ -9,6 +9,14 @@ package struct ListingChanges: Sendable {
     /// Nil if the key was deleted.
     package let value: [UInt8]?
     let index: LogIndex
+    /// A change does not carry it, so it is nil until `takeExpiries` has seen the entry.
+    package fileprivate(set) var expiry: KeyExpiry?
+    fileprivate var hasSeenEntry = false
+
+    fileprivate init(_ value: [UInt8]?, at index: LogIndex) {
+      self.value = value
+      self.index = index
+    }
   }
 
   private let prefix: MetadataKey
@@ -49,6 +57,23 @@ package struct ListingChanges: Sendable {
     through = max(through, page.through)
   }
 
+  /// The written keys whose entries `takeExpiries` has not seen.
+  var keysOfUnknownExpiry: [[UInt8]] {
+    edits.elements.compactMap { key, edit in
+      edit.value == nil || edit.hasSeenEntry ? nil : key.bytes
+    }
+  }
+
+  /// Only a write changes an expiry. So an entry of any state has that of the edit with its index.
+  mutating func takeExpiries(of entries: [MetadataEntry]) {
+    for entry in entries {
+      guard var edit = edits[stored(entry.key)], edit.index == entry.index else { continue }
+      edit.expiry = entry.expiry
+      edit.hasSeenEntry = true
+      edits[stored(entry.key)] = edit
+    }
+  }
+
   mutating func deleteAll(under deleted: [UInt8]) {
     guard deleted.starts(with: prefix.bytes) || prefix.bytes.starts(with: deleted) else { return }
     deletedPrefixes.insert(deleted)
@@ -63,7 +88,7 @@ package struct ListingChanges: Sendable {
   }
 
   private mutating func set(_ key: [UInt8], to value: [UInt8]?, at index: LogIndex) {
-    if key.starts(with: prefix.bytes) { edits[stored(key)] = LastEdit(value: value, index: index) }
+    if key.starts(with: prefix.bytes) { edits[stored(key)] = LastEdit(value, at: index) }
   }
 
   private func stored(_ key: [UInt8]) -> MetadataKey {

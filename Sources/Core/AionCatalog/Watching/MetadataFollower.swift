@@ -60,7 +60,8 @@ package struct MetadataFollower: Sendable {
     }
   }
 
-  /// Lists the entries for a caller that does not keep them in memory.
+  /// Lists the entries for a caller that does not keep them in memory. The changes have their
+  /// expiries.
   ///
   /// - Parameters:
   ///   - start: Makes an empty store, for each attempt.
@@ -71,10 +72,14 @@ package struct MetadataFollower: Sendable {
     var attempts = 0
     while true {
       var store = start()
+      let before = reached
       do throws(ClusterError) {
-        let changes = try await listOnce { page throws(ClusterError) in try add(&store, page) }
+        var changes = try await listOnce { page throws(ClusterError) in try add(&store, page) }
+        try await addExpiries(to: &changes)
+        reached = changes.through
         return (store, changes)
       } catch {
+        reached = before
         guard try mayListAgain(after: error, &attempts) else { throw error }
       }
     }
@@ -220,6 +225,60 @@ package struct MetadataFollower: Sendable {
       try add(page.entries)
     }
     return listed
+  }
+}
+
+// MARK: - Expiries
+
+extension MetadataFollower {
+  /// A round fails only if the member loses its pin, and a key is written again meanwhile.
+  private static let roundsForExpiries = 5
+  /// A request with so many of the longest keys stays well within a frame.
+  private static let keysPerRead = 1_024
+
+  /// Reads the expiries of the keys that were written beside the pages.
+  ///
+  /// A busy key has been written again by now, and its present expiry may not be that of the value
+  /// in `changes`. So a round pins the present state, follows the changes up to exactly that state,
+  /// and reads the written keys from it.
+  ///
+  /// - Throws: `compacted` if the entries must be listed again.
+  private func addExpiries(to changes: inout ListingChanges) async throws(ClusterError) {
+    for _ in 0..<Self.roundsForExpiries where !changes.keysOfUnknownExpiry.isEmpty {
+      let source = try await PageSource(plane, for: .nothing)
+      let ticket = source.takeTicket()
+      defer { withExtendedLifetime(ticket) {} }
+      var read = CheckedRead()
+      read.pin = ticket?.pin(at: nil)
+      let present = try await source.answer(to: read)
+      guard present.level >= .expiresKeys else { return }
+      try await advance(&changes, through: present.page.index)
+      read.pin = ticket?.pin(at: present.page.index)
+      var keys = changes.keysOfUnknownExpiry[...]
+      while !keys.isEmpty {
+        read.subject = .keys(Array(keys.prefix(Self.keysPerRead)), in: query.prefix.database)
+        let answer = try await source.answer(to: read)
+        guard let count = answer.counts.first, count > 0 else { break }
+        changes.takeExpiries(of: answer.page.entries)
+        keys = keys.dropFirst(count)
+      }
+      guard era == presentEra else { throw .otherLog(asked: changes.through.next) }
+    }
+    guard changes.keysOfUnknownExpiry.isEmpty else {
+      throw .compacted(asked: changes.through, oldest: changes.through.next)
+    }
+  }
+
+  private func advance(
+    _ changes: inout ListingChanges, through last: LogIndex
+  ) async throws(ClusterError) {
+    while changes.through < last, era == presentEra {
+      var page = try await appliedPage(from: changes.through.next, of: requireSource())
+      page.changes.removeAll { $0.index > last }
+      page.entries.removeAll { $0.index > last }
+      page.through = min(page.through, last)
+      try changes.add(page)
+    }
   }
 }
 

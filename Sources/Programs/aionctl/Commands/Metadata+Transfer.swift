@@ -14,6 +14,7 @@ extension Metadata {
       discussion: #"""
         A line has the key, and the value as text or else in base64:
           {"key":"plan/gold","text":"{\"seats\":5}"}
+        A key that expires also has "expiry", with its deadline or the TTL of its renewals.
 
         Nothing is printed until all pages are read. Above 4 MiB they wait in a file in TMPDIR.
         """#)
@@ -47,11 +48,15 @@ extension Metadata {
         The whole file is checked first, and so is the room for it. Keys that have their value \
         already are skipped, and so are holds; other keys stay. Up to 4 MiB are one change. If a \
         longer import stops halfway, the exit code is 5; run it again.
+
+        A key gets the expiry that its line has. Keys whose deadline has passed by this machine's \
+        clock are skipped, and counted as overdue.
         """)
 
     @Argument(help: "The file; - for standard input.", completion: .file()) var file: String
     @Flag(help: "Write only the keys that do not exist.") var missing = false
-    @Flag(help: "Also write keys that have another value.") var replace = false
+    @Flag(help: "Also write keys that have another value or expiry.") var replace = false
+    @Flag(help: "Write all keys without an expiry, also the overdue ones.") var dropExpiry = false
     @OptionGroup var fencing: Fencing
     @OptionGroup var place: Place
     @OptionGroup var connection: Connection
@@ -64,8 +69,9 @@ extension Metadata {
     }
 
     func run() async throws {
-      let lines = try MetadataLine.all(in: file)
-      if lines.isEmpty { StandardError.print("aionctl: warning: \(file.shown) has no entries") }
+      let all = try MetadataLine.all(in: file)
+      if all.isEmpty { StandardError.print("aionctl: warning: \(file.shown) has no entries") }
+      let lines = current(among: all)
       try await connection.show(in: fencing.cluster()) { plane in
         let batches = try await batches(for: lines, in: place.id(on: plane), on: plane)
         let total = batches.reduce(0) { $0 + $1.count }
@@ -81,10 +87,24 @@ extension Metadata {
           written += batch.count
           if written < total { StandardError.print("aionctl: \(written) of \(total) keys") }
         }
+        let counts = [total, lines.count - total, all.count - lines.count]
         return Sheet(
-          columns: ["written", "unchanged"],
-          rows: [[.number(UInt64(total)), .number(UInt64(lines.count - total))]])
+          columns: ["written", "unchanged", "overdue"], rows: [counts.map { .number(UInt64($0)) }])
       }
+    }
+
+    /// The lines that are not overdue.
+    private func current(among lines: [MetadataLine]) -> [MetadataLine] {
+      if dropExpiry { return lines.map { MetadataLine(key: $0.key, value: $0.value, expiry: nil) } }
+      let now = WallTime.now
+      func isOverdue(_ line: MetadataLine) -> Bool {
+        line.expiry?.deadline.map { $0 <= now } == true
+      }
+      guard let first = lines.first(where: isOverdue) else { return lines }
+      StandardError.print(
+        "aionctl: leaving out \(counted(lines.count(where: isOverdue), "overdue key")), such as "
+          + "\(first.key.escaped); --drop-expiry writes all keys without an expiry")
+      return lines.filter { !isOverdue($0) }
     }
 
     /// Each write expects the index that was seen, so it never replaces a value unnoticed.
@@ -98,6 +118,7 @@ extension Metadata {
         present[line.key].map { line.value.count - $0.value.count } ?? line.length
       }
       let changed = try chosen(among: lines, beside: present)
+      if changed.contains(where: { $0.expiry != nil }) { try await requireExpiries(on: plane) }
       // Values that shrink go first, so that no step needs more room than the result.
       for line in changed.filter({ growth(by: $0) < 0 }) + changed.filter({ growth(by: $0) >= 0 }) {
         let index = present[line.key]?.index
@@ -107,7 +128,7 @@ extension Metadata {
         }
         room -= line.length
         batches[batches.count - 1].append(
-          .putMetadata(line.key, value: line.value, in: database, expecting: index ?? .zero))
+          .put(line.key, value: line.value, in: database, expecting: index ?? .zero, line.expiry))
       }
       // A single batch is refused as a whole.
       if batches.count > 1 {
@@ -123,7 +144,9 @@ extension Metadata {
       var (chosen, holds, others) = ([MetadataLine](), [[UInt8]](), [[UInt8]]())
       for line in lines {
         let value = present[line.key]?.value
-        if value == line.value { continue }
+        // Compared as a line has them, which is to the millisecond.
+        let hasSameExpiry = present[line.key]?.expiry?.forCopy.json == line.expiry?.json
+        if value == line.value, hasSameExpiry || !replace { continue }
         if HoldOwner.isStored(as: line.value) || value.map(HoldOwner.isStored) == true {
           holds.append(line.key)
         } else if value == nil || replace {
@@ -143,6 +166,19 @@ extension Metadata {
           "aionctl: leaving out \(counted(keys.count, "key")) \(kind), such as \(key.escaped)")
       }
       return chosen
+    }
+
+    /// Otherwise a long import would stop halfway, at its first key with an expiry.
+    private func requireExpiries(on plane: RemoteControlPlane) async throws(ClusterError) {
+      // Unlike the status, this read is open to the role keys.
+      let level = try await plane.ask(CheckedRead()).level
+      guard level < .expiresKeys else { return }
+      let refusal = ClusterError.needsFeatureLevel(.expiresKeys, current: level)
+      throw .other(
+        sqlState: refusal.sqlState,
+        message:
+          "the file has keys that expire, so nothing was written: \(refusal.message); or add "
+          + "--drop-expiry to write them without an expiry")
     }
 
     private func requireRoom(for growth: Int, on plane: RemoteControlPlane) async throws {
