@@ -43,31 +43,14 @@ struct HoldCommand: AsyncParsableCommand {
   @Option(help: "What others see as the owner. (default: host and process)") var name: String?
   @OptionGroup var connection: Connection
 
-  /// EX_TEMPFAIL of sysexits.h
-  private static let lost: Int32 = 75
-
   func validate() throws {
     guard !command.isEmpty else { throw ValidationError("give a command after --") }
     _ = try (place(), times())
   }
 
   func run() async throws {
-    // The parser has replaced the bytes that are not UTF-8, which a file's name may have.
-    let words = Array(ArgumentCheck.arguments.suffix(command.count))
-    let child = ChildCommand(words, killAfter: try times().killAfter)
-    ChildCommand.trapSignals()
-    let ending = try await connection.run { plane in
-      let holding = Task { try await run(child, on: plane) }
-      child.takeSignals { holding.cancel() }
-      do { return try await holding.value } catch {
-        if let ending = child.interruption { return ending }
-        guard let loss = error as? ClusterError, Refusals.holdLost ~= loss else { throw error }
-        StandardError.print(JSONMessages.line("aionctl: \(loss)", sqlState: loss.sqlState))
-        return .exited(Self.lost)
-      }
-    }
-    ending.passOnInterrupt()
-    if ending.exitCode != 0 { throw ExitCode(ending.exitCode) }
+    let child = ChildCommand(passingOn: command, killAfter: try times().killAfter)
+    try await child.supervise(through: connection) { try await run(child, on: $0) }
   }
 
   private func run(_ child: ChildCommand, on plane: RemoteControlPlane) async throws -> Job.Ending {
