@@ -28,8 +28,8 @@ struct HoldCommand: AsyncParsableCommand {
       --unfenced. For other systems it gets a fence in AION_HOLD_INDEX, which is higher for each \
       later holder.
 
-      Exit codes: that of the command, or 128 plus its signal; 75 the hold was lost; 126 and 127 \
-      the command cannot be run, or found.
+      Exit codes: that of the command, or 128 plus its signal; 69 another has the hold, with \
+      --no-wait or --wait; 75 the hold was lost; 126 and 127 the command cannot be run, or found.
       """,
     aliases: ["lock"])
 
@@ -41,11 +41,17 @@ struct HoldCommand: AsyncParsableCommand {
   @Option(help: "How long the command may need to end. Rivals wait that much beyond the TTL.")
   var killAfter = "1s"
   @Option(help: "What others see as the owner. (default: host and process)") var name: String?
+  @Flag(help: "Give up at once if another has the hold.") var noWait = false
+  @Option(
+    help: .init(
+      "Give up if another still has the hold after this time. (default: never)", valueName: "time"))
+  var wait: String?
   @OptionGroup var connection: Connection
 
   func validate() throws {
     guard !command.isEmpty else { throw ValidationError("give a command after --") }
-    _ = try (place(), times())
+    if noWait, wait != nil { throw ValidationError("give --no-wait or --wait, not both") }
+    _ = try (place(), times(), longestWait())
   }
 
   func run() async throws {
@@ -62,12 +68,13 @@ struct HoldCommand: AsyncParsableCommand {
       let held = try hold.storedKey
       if held == owners.stored(rest) { throw Refusals.nestedHold(held.words) }
     }
-    if let owner {
+    let limit = try longestWait()
+    if let owner, limit != .zero {
       StandardError.print("aionctl: waiting for \(key.shown), which '\(owner.name.shown)' holds")
     }
     return try await plane.whileHolding(
       rest, in: owners, as: name ?? ChildCommand.nameOfParent, ttl: times().ttl,
-      timeToEnd: times().killAfter
+      waitingAtMost: limit, timeToEnd: times().killAfter
     ) { [key] hold in
       let fence = HoldFence(key: key, index: hold.index, cluster: plane.cluster)
       return await child.run(adding: try fence.variables(inside: outer)) { hold.timeLeft }
@@ -85,5 +92,10 @@ struct HoldCommand: AsyncParsableCommand {
       try Duration(argument: ttl, of: "--ttl", atLeast: 0.1),
       try Duration(argument: killAfter, of: "--kill-after")
     )
+  }
+
+  /// Nil if it waits for ever.
+  private func longestWait() throws -> Duration? {
+    noWait ? Duration.zero : try wait.map { try Duration(argument: $0, of: "--wait") }
   }
 }

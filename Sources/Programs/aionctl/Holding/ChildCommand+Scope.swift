@@ -8,6 +8,8 @@ import ArgumentParser
 extension ChildCommand {
   /// EX_TEMPFAIL of sysexits.h
   private static let lost: Int32 = 75
+  /// EX_UNAVAILABLE of sysexits.h
+  private static let taken: Int32 = 69
 
   /// - Parameter words: The last arguments of this program.
   convenience init(passingOn words: [String], killAfter: Duration) {
@@ -44,6 +46,7 @@ extension ChildCommand {
   private static func exitCode(after refusal: ClusterError) -> Int32? {
     switch refusal {
     case Refusals.holdLost: lost
+    case Refusals.holdTaken: taken
     default: nil
     }
   }
