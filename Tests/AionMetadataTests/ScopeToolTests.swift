@@ -32,4 +32,48 @@ final class ScopeToolTests {
       #expect(try await server.aionctl("hold job --no-wait --wait 1s", running: ":").exitCode == 64)
     }
   }
+
+  @Test("A key is kept while its command runs, and is gone at the end")
+  func keeping() async throws {
+    try await members.withServer { server in
+      let ended = try await server.aionctl(
+        "metadata keep w here --ttl 1h", running: "$CTL metadata get w --json; exit 7")
+      #expect(ended.exitCode == 7)
+      #expect(ended.output.contains(#""text":"here""#))
+      #expect(ended.output.contains(#""expiry":{"ttlMillis":3600000,"needsRenewal":true}"#))
+      #expect(server.member.snapshot().metadata([0x77]) == nil)
+    }
+  }
+
+  @Test("Without a command, a key is kept until a signal")
+  func keepingAlone() async throws {
+    try await members.withServer { server in
+      let script = """
+        $CTL metadata keep w here --ttl 1h &
+        until $CTL metadata get w; do kill -0 $! || exit; done; kill $!; wait $!; echo " $?"
+        """
+      let ended = try await server.aionctl("hold job --ttl 1d", running: script)
+      #expect(ended.output == "here 143\n")
+    }
+  }
+
+  @Test("A key that another replaces ends its command, and keeps the other's value")
+  func losing() async throws {
+    try await members.withServer { server in
+      let ended = try await server.aionctl(
+        "metadata keep w mine --ttl 4s",
+        running: "$CTL metadata put w other; exec tail -f /dev/null")
+      #expect(ended.exitCode == 75)
+      #expect(try await server.metadata("get w") == "other")
+    }
+  }
+
+  @Test("Under a hold that is gone, no key is kept and no command runs")
+  func fenced() async throws {
+    try await members.withServer { server in
+      let script = "$CTL metadata delete job; $CTL metadata keep w here -- echo ran; echo $?"
+      let ended = try await server.aionctl("hold job --ttl 1d", running: script)
+      #expect(ended.output == "75\n")
+    }
+  }
 }

@@ -28,8 +28,8 @@ struct AionCtl: AsyncParsableCommand {
       unconfirmed (snapshot save); 5 done in part \
       (maintenance, databases restore, nodes drain --wait), or the change of a shard goes on; \
       64 wrong options, variables or \
-      context; 69 the hold is taken, and 75 it was lost (hold); 74 done, but the output could \
-      not be written.
+      context; 69 the hold is taken (hold); 74 done, but the output could not be written; 75 the \
+      hold or the key was lost (hold, metadata keep).
 
       Completion: aionctl --generate-completion-script bash|zsh|fish
       """,

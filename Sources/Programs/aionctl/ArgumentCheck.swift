@@ -21,9 +21,10 @@ enum ArgumentCheck {
     try check(arguments.prefix { !$0.elementsEqual("--".utf8) })
   }
 
-  /// Checks all arguments but those that `hold` passes on to its command.
+  /// Checks all arguments but those that `hold` and `metadata keep` pass on to a command.
   static func run(for parsed: any ParsableCommand) throws {
-    try check(arguments.dropLast((parsed as? HoldCommand)?.command.count ?? 0))
+    let command = (parsed as? HoldCommand)?.command ?? (parsed as? Metadata.Keep)?.command
+    try check(arguments.dropLast(command?.count ?? 0))
   }
 
   private static func check(_ arguments: ArraySlice<[UInt8]>) throws {

@@ -23,11 +23,18 @@ extension CommandProposer {
     _ value: Space.Value, at key: Space.KeyArgument, in keyspace: Space,
     ttl: Duration = .seconds(10), _ body: @escaping @Sendable () async throws -> Answer
   ) async throws -> Answer {
-    try ttl.checkAsTTL(of: "a scope")
     let key = keyspace.storedKey(key)
+    return try await withKey(key, value: StoredJSON.encode(value, at: key), ttl: ttl, body)
+  }
+
+  /// The same for a value of any bytes.
+  package func withKey<Answer: Sendable>(
+    _ key: MetadataKey, value: [UInt8], ttl: Duration,
+    _ body: @escaping @Sendable () async throws -> Answer
+  ) async throws -> Answer {
+    try ttl.checkAsTTL(of: "a scope")
     let index = try await putMetadata(
-      key.bytes, value: StoredJSON.encode(value, at: key), in: key.database,
-      expiry: .unlessRenewed(within: ttl))
+      key.bytes, value: value, in: key.database, expiry: .unlessRenewed(within: ttl))
     // No child task: if the caller is cancelled, the renewals must go on until the body has ended.
     let running = Task { try await body() }
     let scope = RenewedKey(key, index: index, ttl: ttl, on: self) { running.cancel() }

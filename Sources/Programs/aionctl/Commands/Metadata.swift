@@ -14,7 +14,8 @@ struct Metadata: AsyncParsableCommand {
       entry's last change.
       """,
     subcommands: [
-      List.self, Count.self, Get.self, Put.self, Add.self, Delete.self, Watch.self, Export.self,
+      List.self, Count.self, Get.self, Put.self, Add.self, Keep.self, Delete.self, Watch.self,
+      Export.self,
       Import.self,
       Room.self,
     ],

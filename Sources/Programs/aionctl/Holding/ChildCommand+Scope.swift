@@ -45,7 +45,7 @@ extension ChildCommand {
   /// Nil for a refusal that has no exit code of its own.
   private static func exitCode(after refusal: ClusterError) -> Int32? {
     switch refusal {
-    case Refusals.holdLost: lost
+    case Refusals.holdLost, Refusals.keyLost: lost
     case Refusals.holdTaken: taken
     default: nil
     }
