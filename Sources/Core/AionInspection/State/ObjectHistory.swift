@@ -40,7 +40,7 @@ package enum CatalogObject: Sendable {
     switch self {
     case .database(let id): command.subjects.changedDatabase == id
     case .named(let type, let name): command.concerns(type, named: name)
-    case .metadata(let key): command.changes(key)
+    case .metadata(let key): outcome != .skipped && command.changes(key)
     case .node(let id): command.concerns(id)
     case .shard(let key): command.concerns(key, outcome: outcome)
     case .table(let key): command.concerns(key, outcome: outcome)

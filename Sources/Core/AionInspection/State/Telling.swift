@@ -29,13 +29,21 @@ extension StateAtMoment {
 }
 
 extension ObjectEvent {
+  /// `expired`, or the kind of the change.
+  private var kind: String {
+    guard change.before is MetadataRecord, change.after == nil,
+      case .expireMetadata? = commands.last
+    else { return change.kind }
+    return "expired"
+  }
+
   /// The history of a key shows its values, where other output shows their sizes.
   private var changeWords: String {
     guard let record = (change.before ?? change.after) as? MetadataRecord else {
       return change.words
     }
     let new = change.before == nil ? nil : change.after as? MetadataRecord
-    return "\(change.kind) \(Self.words(of: record))"
+    return "\(kind) \(Self.words(of: record))"
       + (new.map { " → \(Self.value(of: $0))" } ?? "")
   }
 
@@ -69,7 +77,7 @@ extension ObjectEvent {
     object.add("time", time?.known.map { .text($0) })
     if isCommitted { object.add("committed", .flag(true)) }
     let isOldest = commands.isEmpty && skipped == nil
-    let kind = isOldest ? "oldest" : refusal == nil ? change.kind : "refused"
+    let kind = isOldest ? "oldest" : refusal == nil ? self.kind : "refused"
     object.add("change", .text(kind))
     object.add("before", change.before?.fields)
     object.add("after", change.after?.fields)
