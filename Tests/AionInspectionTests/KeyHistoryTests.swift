@@ -53,6 +53,6 @@ struct KeyHistoryTests {
   func dump() throws {
     let lines = try shop.dump { $0.hasOutcomes = true }.lines
     #expect(lines.contains { $0.hasSuffix("(sum 5)") })
-    #expect(lines.contains { $0.contains("unchanged: ") && $0.hasSuffix("(skipped)") })
+    #expect(lines.contains { $0.hasSuffix("(sum 7) (1 expiry skipped)") })
   }
 }

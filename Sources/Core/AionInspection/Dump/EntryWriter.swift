@@ -270,9 +270,17 @@ extension BatchOutcome {
 
   fileprivate var suffix: String {
     switch self {
-    case .success(let applied): applied.outcomes.reduce("") { $0 + $1.newID }
+    case .success(let applied): applied.outcomes.reduce("") { $0 + $1.newID } + applied.skipWords
     case .failure(let error): " (\(error.message))"
     }
+  }
+}
+
+extension Applied {
+  /// One entry may have thousands of expiries, so the skipped ones are counted.
+  fileprivate var skipWords: String {
+    let count = outcomes.count { $0 == .skipped }
+    return count == 0 ? "" : " (\(counted(count, "expiry", "expiries")) skipped)"
   }
 }
 
@@ -284,8 +292,7 @@ extension CommandOutcome {
     case .split(let key): " (new shard \(key))"
     case .sum(let sum): " (sum \(sum))"
     case .reserved(let first): " (from \(first))"
-    case .skipped: " (skipped)"
-    case .done, .created, .began, .allocated, .decided, .opened, .usedReserve: ""
+    case .done, .created, .began, .allocated, .decided, .opened, .skipped, .usedReserve: ""
     }
   }
 }
