@@ -155,6 +155,40 @@ struct StreamTests {
     #expect(Set(subscriber.tables.keys) == ["databases", "roles", "nodes", "shards", "replicas"])
   }
 
+  @Test("Counters and expiries cause no new copy", .timeLimit(.minutes(5)))
+  func keys() async throws {
+    let source = try MemorySource.sample()
+    try source.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
+    try create("CREATE_REPLICATION_SLOT \"s\" LOGICAL pgoutput (SNAPSHOT 'nothing')", source)
+    var subscriber = try await follow(source, Subscriber(), "proto_version '3', copy")
+    let put = Command.putExpiring([1], value: [], expiry: .unlessRenewed(within: .seconds(1)))
+    let index = try source.apply(CommandBatch(put)).index
+    let commands: [Command] = [
+      .renewMetadata([1], expecting: index), .expireMetadata([1], in: .cluster, since: index),
+      .expireMetadata([1], in: .cluster, since: index.next), .addToMetadata([2], amount: 1),
+      .addToMetadata([2], amount: 1), .deleteMetadataRange(from: [2], before: [3]),
+      .reserveNumbers([4], count: 2), .reserveNumbers([4], count: 2), .role("eve", password: nil),
+    ]
+    for command in commands {
+      try source.apply(CommandBatch(command))
+      subscriber = try await follow(source, subscriber)
+    }
+    try expect(subscriber, toHave: source)
+    #expect(subscriber.truncations == 1)
+  }
+
+  @Test("An expiry that was skipped is no row of changes", .timeLimit(.minutes(5)))
+  func skippedExpiry() async throws {
+    let source = try MemorySource.sample()
+    try source.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
+    let put = Command.putExpiring([98], value: [], expiry: .at(.epoch))
+    let index = try source.apply(CommandBatch(put)).index
+    try source.apply(
+      CommandBatch([97, 98].map { Command.expireMetadata([$0], in: .cluster, since: index) }))
+    let change = try #require(await source.changes(from: index.next).changes.first)
+    #expect(change.insertions.map { $0.row[1] } == [.integer(1)])
+  }
+
   @Test("Another member sends a whole copy, unless nothing has changed", .timeLimit(.minutes(5)))
   func members() async throws {
     let source = try MemorySource.sample()

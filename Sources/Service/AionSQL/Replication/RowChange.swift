@@ -84,11 +84,13 @@ extension ShardDescriptor {
 extension Change {
   package var insertions: [RowChange] { rows.map(PublishedTable.changes.insertion) }
 
-  /// The commands as rows of `changes`. A refused batch has none.
+  /// The commands as rows of `changes`. A refused batch has none. Nor has a skipped expiry, whose
+  /// words would say that its key has expired.
   var rows: [[SQLValue]] {
     guard case .success = outcome else { return [] }
-    return batch.commands.enumerated().map { number, command in
-      [
+    return batch.commands.enumerated().compactMap { number, command in
+      guard outcome.ofCommand(at: number) != .skipped else { return nil }
+      return [
         SQLValue(index.rawValue), SQLValue(number),
         proposedAt == .epoch ? .null : SQLValue(proposedAt), SQLValue(command.description),
       ]
