@@ -128,7 +128,8 @@ struct KeyRoleTests {
     let open: Set = [
       "listMetadata", "listMetadataKeys", "getMetadata", "countMetadata", "listMetadataChanges",
       "putMetadata", "deleteMetadata", "deleteMetadataPrefix", "checkMetadata",
-      "checkMetadataPrefix", "checkMetadataRange", "applyBatch", "getStatus",
+      "checkMetadataPrefix", "checkMetadataRange", "applyBatch", "getStatus", "addToMetadata",
+      "renewMetadata", "deleteMetadataRange", "reserveNumbers", "getManyMetadata",
     ]
     try await withBilling { servers, _ in
       let web = try WebClient(servers[0]).with("Authorization", "Bearer bill")
@@ -156,6 +157,11 @@ struct KeyRoleTests {
       ("POST /v1/batch", "{'commands':[{'kind':'deleteMetadata','key':'Pb'}]}"),
       ("DELETE /v1/metadata/Pa", nil), ("DELETE /v1/metadata?prefix=P", nil),
       ("POST /v1/metadata-prefix-checks", "{'prefix':'P','count':0,'highestIndex':'0'}"),
+      ("POST /v1/metadata-additions", "{'key':'Pc','amount':1}"),
+      ("PUT /v1/metadata/Pd", "{'text':'1','ttlMillis':3600000}"),
+      ("POST /v1/metadata-reads", "{'keys':['billing/c','Pc','plans/gold']}"),
+      ("DELETE /v1/metadata-range?from=Pa&before=Pz", nil),
+      ("POST /v1/sequences/Pids/reserve", "{}"),
     ]
     try await withBilling(members: 3) { servers, _ in
       let web = try WebClient(servers[2]).with("Authorization", "Bearer bill")
@@ -171,6 +177,26 @@ struct KeyRoleTests {
       #expect(try await web("GET /v1/metadata?prefix=billing/&database=1").status == 403)
       let role = "{'commands':[{'kind':'upsertRole','name':'me'}]}"
       #expect(try await web("POST /v1/batch", role).status == 403)
+    }
+  }
+
+  @Test("A renewal, a range and a get of many keys cannot reach beyond the prefixes")
+  func beyondPrefixes() async throws {
+    try await withBilling { servers, _ in
+      let web = try WebClient(servers[0]).with("Authorization", "Bearer bill")
+      let put = "{'text':'1','ttlMillis':3600000,'needsRenewal':true}"
+      let index = try #require(await web.ok("PUT /v1/metadata/billing/a", put)["index"])
+      let requests: [(String, String?, Int)] = [
+        ("POST /v1/metadata-renewals", "{'key':'billing/a','expecting':'\(index)'}", 200),
+        ("POST /v1/metadata-renewals", "{'key':'plans/gold','expecting':'\(index)'}", 403),
+        ("POST /v1/metadata-additions", "{'key':'plans/gold','amount':0}", 403),
+        ("DELETE /v1/metadata-range?from=billing/a&before=hold/z", nil, 403),
+        ("POST /v1/metadata-reads", "{'keys':['billing/a'],'database':'1'}", 403),
+        ("POST /v1/metadata-reads", "{'keys':[],'database':'99'}", 200),
+      ]
+      for (line, body, status) in requests {
+        #expect(try await web(line, body).status == status, "\(line) \(body ?? "")")
+      }
     }
   }
 

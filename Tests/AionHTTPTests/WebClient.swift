@@ -163,6 +163,19 @@ func withWebGroup(
   await members.close(servers)
 }
 
+/// The same once the group has the newest feature level, with a client of its last member.
+func withNewestWebGroup(
+  of count: Int = 1, _ change: (inout ServerConfiguration) throws -> Void = { _ in },
+  _ body: ([MemberServer], WebClient) async throws -> Void
+) async throws {
+  try await withWebGroup(of: count, change) { servers, _ in
+    try await keepLooking(for: "the newest level") {
+      servers.allSatisfy { $0.member.snapshot().featureLevel == .newest }
+    }
+    try await body(servers, try WebClient(servers[count - 1]))
+  }
+}
+
 extension MemberServer {
   /// Both outputs.
   @discardableResult

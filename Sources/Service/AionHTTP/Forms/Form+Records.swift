@@ -133,6 +133,20 @@ extension Form<Found<MetadataEntry>> {
     Property(maybe: "base64", .base64, "The value, if it is no text.") {
       $0.record.value.unlessText
     }
+    Property(maybe: "expiry", .expiry, "Absent if the key stays.") { $0.record.expiry }
+  }
+}
+
+extension Form<KeyExpiry> {
+  static let expiry = shape("KeyExpiry") {
+    Property(maybe: "deadline", .time, "Absent for a key that is renewed.") { $0.deadline }
+    Property(maybe: "ttlMillis", .milliseconds, "As the write gave it; not the time that is left.")
+    {
+      $0.ttlMillis.map { Int($0) }
+    }
+    Property(maybe: "needsRenewal", .flag, "It stays for as long as it is renewed.") {
+      $0.needsRenewal ? true : nil
+    }
   }
 }
 
@@ -184,16 +198,36 @@ extension Form<JSONValue> {
     "Outcome",
     """
     done; created, with the members of a database; createdTable, with table; split, with shard; \
-    began, with txn; allocated and decided, with value.
+    began, with txn; allocated and decided, with value; sum, with sum; reserved, with first; \
+    skipped, for a key that has not expired after all; usedReserve, for a hold in a full store.
     """, others: outcomeMembers)
 
   private static var outcomeMembers: [JSONValue.Member] {
     guard
       case .object(let database)? = Form<Found<DatabaseDescriptor>>.database.schema["properties"]
     else { preconditionFailure("a shape has properties") }
-    return database.filter { $0.name != "policy" } + [
+    let keys: [JSONValue.Member] = [
       .init("table", Form<TableKey>.table.schema), .init("shard", Form<ShardKey>.shard.schema),
-    ] + ["txn", "value", "session"].map { .init($0, Form<LogIndex>.id.schema) }
+    ]
+    let ids = ["txn", "value", "session"].map { JSONValue.Member($0, Form<LogIndex>.id.schema) }
+    let numbers = ["sum", "first"].map { JSONValue.Member($0, Form<Int>.digits.schema) }
+    return database.filter { $0.name != "policy" } + keys + ids + numbers
+  }
+}
+
+extension CommandOutcome {
+  /// Its `fields`, with numbers of 64 bits as strings. A sum may be negative, which the schema of
+  /// `value` does not allow.
+  fileprivate var json: JSONValue {
+    switch self {
+    case .sum(let sum):
+      JSONValue(fields: ["kind": .text("sum"), "sum": Form<Int>.digits.write(sum)])
+    case .reserved(let first):
+      JSONValue(fields: ["kind": .text("reserved"), "first": Form<Int>.digits.write(first)])
+    case .done, .created, .began, .allocated, .decided, .opened, .createdTable, .split, .skipped,
+      .usedReserve:
+      fields
+    }
   }
 }
 
@@ -203,7 +237,7 @@ extension Form<Applied> {
     Property("catalogVersion", .id) { $0.catalogVersion }
     Property("placementEpoch", .id) { $0.placementEpoch }
     Property("hasChanges", .flag) { $0.hasChanges }
-    Property("outcomes", .list(of: .outcome), "One for each command.") { $0.outcomes.map(\.fields) }
+    Property("outcomes", .list(of: .outcome), "One for each command.") { $0.outcomes.map(\.json) }
     Property(maybe: "warnings", .list(of: .text), "For people; the write was applied.") {
       $0.warnings.isEmpty ? nil : $0.warnings
     }
@@ -220,7 +254,7 @@ extension Form<Found<Change>> {
       $0.record.batch.commands.map(\.fields)
     }
     Property("outcomes", .list(of: .outcome)) {
-      ((try? $0.record.outcome.get())?.outcomes ?? []).map(\.fields)
+      ((try? $0.record.outcome.get())?.outcomes ?? []).map(\.json)
     }
     Property(
       maybe: "shards", .list(of: .shardRecord),

@@ -21,6 +21,17 @@ extension Form<Bool> {
 
 extension Form<Int> {
   static let count = count(0...Int(UInt32.max))
+  static let integer = count(Int.min...Int.max)
+  static let milliseconds = count(1...Int.max)
+
+  /// For answers, in which a JSON parser might round a number.
+  static let digits = string(
+    "a string of digits, such as \"-1\"", pattern: "^-?[0-9]{1,19}$", sample: 0
+  ) {
+    Int($0)
+  } write: {
+    "\($0)"
+  }
 
   static func count(_ range: ClosedRange<Int>) -> Self {
     Form(

@@ -30,6 +30,7 @@ extension Route {
       try rights.check(
         reading: MetadataKey(database: fields.database(), bytes: fields.need("key", .bytes)))
     },
+    readOfManyKeys,
     list("/metadata-keys", "MetadataKeys", .bytes, .key, noun: "keys", isReversible: true) {
       try scanOfEntries($0)
     }
@@ -50,6 +51,30 @@ extension Route {
       return { try await $0.state(freshness) }
     },
   ]
+
+  /// It is a POST, because some clients and proxies drop the body of a GET.
+  private static let readOfManyKeys = Route(
+    .POST, "/metadata-reads", "getManyMetadata", "Read the values of many keys from one state.",
+    schema: Form<Found<[MetadataEntry]>>.entries.schema, role: .reader
+  ) { fields in
+    let keys = try fields.keys()
+    let database = try fields.database()
+    let freshness = try fields.freshness()
+    return { call in
+      let state = try await call.state(freshness)
+      let (entries, length) = try state.entries(with: keys, in: database)
+      try await call.share.take(2 * length)
+      let executor = length > APILimits.briefBody ? BulkExecutor.shared : nil
+      return await withTaskExecutorPreference(executor) {
+        Reply(json: Form.entries.write(Found(record: entries, state: state)))
+      }
+    }
+  }.openToKeys { fields, rights in
+    let database = try fields.database()
+    for key in try fields.keys() {
+      try rights.check(reading: MetadataKey(database: database, bytes: key))
+    }
+  }
 
   /// The other values of these routes only narrow the range.
   @Sendable static func checkRange(_ fields: Fields, _ rights: KeyRights) throws {
@@ -74,8 +99,37 @@ extension Route {
   }
 }
 
+extension ClusterSnapshot {
+  /// - Returns: With about the length that they have in an answer.
+  fileprivate func entries(
+    with keys: [[UInt8]], in database: DatabaseID
+  ) throws -> (entries: [MetadataEntry], length: Int) {
+    // Rights are checked for each key. So a request without keys must not tell of the database.
+    if !keys.isEmpty { try requireMetadata(in: database) }
+    let entries = keys.compactMap { metadata($0, in: database) }
+    let length = entries.reduce(0) { $0 + $1.key.count + $1.value.count }
+    guard length <= APILimits.entriesOfRead else {
+      throw Problem(
+        400, "54000",
+        "the keys and their values have \(ByteCount(length)), and the limit is "
+          + "\(ByteCount(APILimits.entriesOfRead)); ask for fewer keys")
+    }
+    let namesOfMembers = 64
+    return (entries, length + namesOfMembers * entries.count)
+  }
+}
+
 extension Fields {
   private static let position = Form<[UInt8]>.bytes.position
+
+  fileprivate func keys() throws -> [[UInt8]] {
+    let limit = APILimits.keysPerRead
+    let keys = try need("keys", .list(of: .bytes), "\(limit) at most.")
+    guard keys.count <= limit else {
+      throw Problem(400, "54000", "there are \(keys.count) keys, and the limit is \(limit)")
+    }
+    return keys
+  }
 
   /// Without `after`, which a list reads itself.
   func keyRange() throws -> MetadataRange { try keyRangeAndEnd().range }
@@ -96,6 +150,16 @@ extension Form<Found<MetadataEntry>> {
   fileprivate static let key = shape("MetadataKey") {
     Property("key", .bytes) { $0.record.key }
     Property("index", .id, "Of its last change.") { $0.record.index }
+  }
+}
+
+extension Form<Found<[MetadataEntry]>> {
+  fileprivate static let entries = shape("MetadataEntries") {
+    Property("items", .list(of: .entry), "In the order of the keys, without missing ones.") {
+      read in
+      read.record.map { Found(record: $0, state: read.state) }
+    }
+    Property("index", .id, "Of the state.") { $0.state.applied }
   }
 }
 

@@ -7,14 +7,10 @@ extension Write {
 
   static let metadata = ofKeys + [room]
 
-  static let ofKeys: [Write] = [
-    Write(
-      "putMetadata", .PUT, "/metadata/{key}", "Store a value under a key.",
-      command: {
-        .putMetadata(
-          try $0.need("key", .bytes), value: try $0.bytes("value", text: "text", base64: "base64"),
-          in: try $0.database(), expecting: try $0.take("expecting", .id, expecting))
-      }),
+  static let ofKeys = values + checks + [addition, renewal, rangeDeletion, reservation]
+
+  private static let values: [Write] = [
+    Write("putMetadata", .PUT, "/metadata/{key}", "Store a value under a key.", command: put),
     Write(
       "deleteMetadata", .DELETE, "/metadata/{key}", "Remove a key and its value.",
       command: {
@@ -27,6 +23,9 @@ extension Write {
       command: {
         .deleteMetadataPrefix(try $0.need("prefix", .bytes, "Not empty."), in: try $0.database())
       }),
+  ]
+
+  private static let checks: [Write] = [
     Write(
       "checkMetadata", .POST, "/metadata-checks", "Refuse a batch if a key has changed.",
       command: {
@@ -60,7 +59,93 @@ extension Write {
       }),
   ]
 
+  private static let addition = Write(
+    "addToMetadata", .POST, "/metadata-additions",
+    "Add to the integer of a key; a missing key counts as 0. Only a new key gets the expiry.",
+    command: {
+      .addToMetadata(
+        try $0.need("key", .bytes), amount: try $0.need("amount", .integer), in: try $0.database(),
+        atLeast: try $0.take("atLeast", .integer, "Refuse a decrease that ends below it."),
+        atMost: try $0.take("atMost", .integer, "Refuse an increase that ends above it."),
+        expiry: try $0.expiry())
+    })
+
+  private static let renewal = Write(
+    "renewMetadata", .POST, "/metadata-renewals",
+    "Renew a key that was put with needsRenewal. Its value and its index stay.",
+    command: {
+      .renewMetadata(
+        try $0.need("key", .bytes), in: try $0.database(),
+        expecting: try $0.need("expecting", .id, "The index of the key."))
+    })
+
+  private static let rangeDeletion = Write(
+    "deleteMetadataRange", .DELETE, "/metadata-range",
+    "Remove the keys of a range. It needs a prefix, or a bound at each end.",
+    draft: { fields in
+      let range = try fields.keyRange()
+        .after(fields.bound("after", "Only keys above it."))
+        .from(fields.bound("from", "Only this key, and those above it."))
+        .through(fields.bound("through", "Only this key, and those below it."))
+      return { _, batch in
+        // An open end is more likely an unset variable than a wish to delete the keys of others.
+        // An empty `after` makes the range begin at a zero byte.
+        guard range.end != nil, !range.start.isEmpty, range.start != [0] else {
+          throw Problem.invalid("the range is open at one end; give a prefix, or two bounds")
+        }
+        batch.append(.deleteMetadataRange(from: range.start, before: range.end, in: range.database))
+      }
+    })
+
+  private static let reservation = Write(
+    "reserveNumbers", .POST, "/sequences/{name}/reserve",
+    "Reserve consecutive numbers that the sequence has never given.",
+    command: {
+      .reserveNumbers(
+        try $0.need("name", .bytes),
+        count: try $0.take("count", .count(1...Limits.numbersPerBlock), "1 by default.") ?? 1,
+        first: try $0.take("first", .count(0...Int.max), "No number is below it; 1 by default.")
+          ?? 1)
+    })
+
   private static let room = Write(
     "setMetadataRoom", .PUT, "/metadata-room", "Set how much all metadata may take; for admins.",
     command: { .setMetadataRoom(ByteCount(try $0.need("to", .count, "In bytes."))) })
+
+  /// Without an expiry it is a plain put, which needs no feature level 7.
+  @Sendable private static func put(_ fields: Fields) throws -> Command {
+    let key = try fields.need("key", .bytes)
+    let value = try fields.bytes("value", text: "text", base64: "base64")
+    let database = try fields.database()
+    let index: LogIndex? = try fields.take("expecting", .id, expecting)
+    let needsRenewal = try fields.take(
+      "needsRenewal", .flag, "The key stays for as long as it is renewed within ttlMillis.")
+    let expiry = try fields.expiry(needsRenewal: needsRenewal == true)
+    let keepsExpiry = try fields.take(
+      "keepExpiry", .flag, "The key keeps the expiry that it has. A plain put ends it.")
+    guard keepsExpiry == true else {
+      return .put(key, value: value, in: database, expecting: index, expiry)
+    }
+    guard expiry == nil else {
+      throw Problem.invalid("\"keepExpiry\" excludes \"ttlMillis\" and \"deadline\"")
+    }
+    return .putExpiring(key, value: value, in: database, expecting: index, expiry: nil)
+  }
+}
+
+extension Fields {
+  fileprivate func expiry(needsRenewal: Bool = false) throws -> KeyExpiry? {
+    let ttl = try take("ttlMillis", .milliseconds, "The key goes this long after the write.")
+    let deadline = try take("deadline", .time, "The key goes at this time.")
+    guard let ttl else {
+      guard !needsRenewal else { throw Problem.invalid("\"needsRenewal\" needs \"ttlMillis\"") }
+      return deadline.map(KeyExpiry.at)
+    }
+    guard deadline == nil else {
+      throw Problem.invalid("give only one of \"ttlMillis\" and \"deadline\"")
+    }
+    let expiry = KeyExpiry(ttlMillis: Int64(ttl), deadline: nil, needsRenewal: needsRenewal)
+    try expiry.checkTTL()
+    return expiry
+  }
 }

@@ -47,4 +47,8 @@ enum APILimits {
   static let patience = Duration.seconds(10)
   static let longestWait = 60
   static let longestPage = 1_000
+  /// The keys that one request may get.
+  static let keysPerRead = 10_000
+  /// Bytes of the keys and values that it finds.
+  static let entriesOfRead = 4 << 20
 }

@@ -1,0 +1,73 @@
+import AionServer
+import ClusterRig
+import Testing
+
+@Suite("Keys that expire over HTTP", .serialized, .timeLimit(.minutes(5)))
+struct ExpiryRouteTests {
+  private let put = "PUT /v1/metadata/k"
+  private let get = "GET /v1/metadata/k"
+  private let renew = "POST /v1/metadata-renewals"
+
+  @Test("A put sets an expiry, keeps it, or ends it; only the last is a plain put")
+  func puts() async throws {
+    try await withNewestWebGroup { _, web in
+      let index = try #require(await web.ok(put, "{'text':'a','ttlMillis':3600000}")["index"])
+      let deadline = try #require(await web.ok(get)["expiry.deadline"])
+      try await web.ok(put, "{'text':'b','keepExpiry':true}")
+      #expect(try await web.ok("GET /v1/metadata")["items.0.expiry.deadline"] == deadline)
+      try await web.ok(put, "{'text':'c','keepExpiry':false,'needsRenewal':false}")
+      #expect(try await web.ok(get)["expiry"] == nil)
+      let page = try await web.ok("GET /v1/changes?from=\(index)&wait=0")
+      let kinds = (0..<3).map { page["changes.\($0).commands.0.kind"] }
+      #expect(kinds == ["putExpiring", "putExpiring", "putMetadata"])
+    }
+  }
+
+  @Test(
+    "A watcher sees the leader's deletion",
+    arguments: [
+      "'ttlMillis':1", "'ttlMillis':1,'needsRenewal':true", "'deadline':'2001-01-01T00:00:00Z'",
+    ])
+  func expires(members: String) async throws {
+    try await withNewestWebGroup { _, web in
+      let index = try await web.ok(put, "{'text':'a',\(members)}")["index"].flatMap { Int($0) }
+      let from = "from=\(try #require(index) + 1)&prefix=k&wait=60"
+      let edits = try await web.ok("GET /v1/metadata-changes?\(from)")
+      #expect(edits.raw.text.contains(#""edits":[{"key":"k"}]"#), "\(edits)")
+      let changes = try await web.ok("GET /v1/changes?\(from)")
+      #expect(changes["changes.0.commands.0.kind"] == "expireMetadata")
+      #expect(try await web(get).status == 404)
+    }
+  }
+
+  @Test("A renewal keeps the index, is no edit, and fails once the key is replaced")
+  func renewal() async throws {
+    try await withNewestWebGroup { _, web in
+      let body = "{'text':'a','ttlMillis':3600000,'needsRenewal':true}"
+      let index = try #require(await web.ok(put, body)["index"])
+      let own = "{'key':'k','expecting':'\(index)'}"
+      let renewed = try #require(await web.ok(renew, own)["index"])
+      #expect(try await web.ok(get)["index"] == index)
+      let edits = try await web.ok("GET /v1/metadata-changes?from=\(renewed)&wait=0")
+      #expect(edits["changes.0"] == nil)
+      try await web.ok(put, body)
+      #expect(try await web(renew, own)["sqlState"] == "ZA005")
+    }
+  }
+
+  @Test("An expiry that is out of range or contradicts itself is refused")
+  func invalid() async throws {
+    let deadline = "'deadline':'2200-01-01T00:00:00Z'"
+    let wrong = [
+      "'ttlMillis':0", "'ttlMillis':\(Int.max)", "'ttlMillis':5,\(deadline)", "'needsRenewal':true",
+      "'needsRenewal':true,\(deadline)", "'ttlMillis':5,'keepExpiry':true",
+    ]
+    try await withNewestWebGroup { _, web in
+      for members in wrong {
+        let answer = try await web(put, "{'text':'a',\(members)}")
+        #expect(answer.status == 400, "\(members)")
+      }
+      #expect(try await web(get).status == 404)
+    }
+  }
+}
