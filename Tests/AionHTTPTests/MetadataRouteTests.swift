@@ -114,6 +114,16 @@ struct MetadataRouteTests {
     }
   }
 
+  @Test("The refusal of a full room names the operation that raises it")
+  func fullRoom() async throws {
+    try await withNewestWebGroup { _, web in
+      try await web.ok("PUT /v1/metadata-room", "{'to':4096}")
+      let text = String(repeating: "a", count: 4_096)
+      let answer = try await web("PUT /v1/metadata/k", "{'text':'\(text)'}")
+      #expect(answer["detail"]?.hasSuffix("setMetadataRoom") == true, "\(answer)")
+    }
+  }
+
   @Test("A reader can read in a transaction, but not try commands; the console shows the writes")
   func reader() async throws {
     try await withWebGroup {

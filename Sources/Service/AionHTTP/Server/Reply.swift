@@ -1,3 +1,4 @@
+import AionCatalog
 import AionModel
 import AionRPC
 import AionText
@@ -61,7 +62,7 @@ struct Problem: Error {
     if let problem = error as? Problem {
       self = problem
     } else if let refusal = error as? ClusterError {
-      self.init(Self.status(of: refusal), refusal.sqlState, refusal.message)
+      self.init(Self.status(of: refusal), refusal.sqlState, refusal.withAdviceOnRoom.message)
       if status == 429 { headers.add(name: "retry-after", value: "1") }
     } else {
       self.init(400, "08P01", "the request cannot be read")
