@@ -65,6 +65,17 @@ struct KeyViewTests {
     }
   }
 
+  @Test("The page of a key shows its expiry, if it has one")
+  func expiry() async throws {
+    try await withNewestWebGroup { _, web in
+      try await web.ok("PUT /v1/metadata/k", "{'text':'','deadline':'2200-01-31T12:00:00Z'}")
+      let page = try await words(of: "/console/key?key=k", by: web)
+      #expect(page.contains("Expiry It expires at 2200-01-31T12:00:00.000Z."), "\(page)")
+      try await web.ok("PUT /v1/metadata/k", "{'text':''}")
+      #expect(try await !words(of: "/console/key?key=k", by: web).contains("Expiry"))
+    }
+  }
+
   @Test(
     "A value is shown as text, with its index",
     arguments: [

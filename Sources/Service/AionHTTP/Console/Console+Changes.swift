@@ -83,7 +83,7 @@ extension Console {
     let rows = changes.map { change -> [HTML] in
       let commands =
         shard.map(change.commands(concerning:))
-        ?? change.batch.commands.filter { $0.idempotencyKey == nil && !$0.isCondition }
+        ?? change.shownCommands
       let key = commands.first?.subjects.changedShard
       let words: HTML = "\(withNames(commands.first?.description ?? "").cut(to: ByteCount(200)))"
       let what: HTML =
@@ -103,5 +103,15 @@ extension Console {
     return .table(
       ["Index", "What", "When (UTC)", "Who", "Why"], rows,
       else: "No such change is among the recent ones.")
+  }
+}
+
+extension Change {
+  /// The words of a skipped expiry would say that its key has expired.
+  fileprivate var shownCommands: [Command] {
+    batch.commands.enumerated().filter { place, command in
+      command.idempotencyKey == nil && !command.isCondition
+        && outcome.ofCommand(at: place) != .skipped
+    }.map(\.element)
   }
 }

@@ -52,6 +52,7 @@ extension Console {
     let facts = HTML.facts([
       "Of": "\(owner(of: key))", "Size": "\(ByteCount(entry.value.count))",
       "Index of its last change": "\(entry.index)",
+      "Expiry": entry.expiry.map { "It \($0.description)." as HTML },
     ])
     return Content(
       title: "Key \(key.bytes.escaped)",
