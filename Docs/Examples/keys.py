@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Counts its own runs in a key, and then watches a prefix (Docs/Start/KeysFromAnyLanguage.md).
+"""Counts its own runs in a key, registers, and watches a prefix (Docs/Start/KeysFromAnyLanguage.md).
 
     python3 keys.py http://127.0.0.1:7481 jobs/
 
@@ -11,13 +11,18 @@ import base64
 import http.client
 import json
 import os
+import socket
 import sys
 import time
 import urllib.error
 import urllib.request
 import uuid
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
+
+TTL_SECONDS = 60
 
 
 class Refused(Exception):
@@ -27,13 +32,15 @@ class Refused(Exception):
         self.code: str = problem["sqlState"]
 
 
-def call(api: str, path: str, put: dict[str, str] | None = None, **query: str) -> Any:
+def call(
+    api: str, path: str, body: dict[str, Any] | None = None, method: str = "POST", **query: str
+) -> Any:
     """Repeats a request while the member is busy or away. A repeated write applies once."""
     request = urllib.request.Request(f"{api}/v1/{quote(path)}?{urlencode(query, quote_via=quote)}")
     if token := os.environ.get("AION_TOKEN"):
         request.add_header("Authorization", f"Bearer {token}")
-    if put is not None:
-        request.method, request.data = "PUT", json.dumps(put).encode()
+    if body is not None:
+        request.method, request.data = method, json.dumps(body).encode()
         request.add_header("Content-Type", "application/json")
         request.add_header("Idempotency-Key", str(uuid.uuid4()))
     while True:
@@ -50,20 +57,20 @@ def call(api: str, path: str, put: dict[str, str] | None = None, **query: str) -
 
 
 def increment(api: str, key: str) -> int:
-    while True:
-        try:
-            entry = call(api, f"metadata/{key}")
-        except Refused as refusal:
-            if refusal.status != 404:
-                raise
-            entry = {"text": "0", "index": "0"}  # Index 0: the key must not exist.
-        count = int(entry["text"]) + 1
-        try:
-            call(api, f"metadata/{key}", {"text": str(count), "expecting": entry["index"]})
-            return count
-        except Refused as refusal:
-            if refusal.code != "ZA005":  # Another writer came first.
-                raise
+    answer = call(api, "metadata-additions", {"key": key, "amount": 1})
+    return int(answer["outcomes"][0]["sum"])
+
+
+@contextmanager
+def scope(api: str, key: str, text: str) -> Iterator[Callable[[], None]]:
+    """Keeps a key while the caller renews it. A renewal raises Refused if the key is lost."""
+    put = {"text": text, "ttlMillis": TTL_SECONDS * 1000, "needsRenewal": True}
+    own = {"expecting": call(api, f"metadata/{key}", put, "PUT")["index"]}
+    try:
+        yield lambda: call(api, "metadata-renewals", {"key": key, **own})
+    finally:
+        with suppress(Refused):  # The key has expired, or another writer has replaced it.
+            call(api, f"metadata/{key}", own, "DELETE")
 
 
 def value(entry: dict[str, str]) -> bytes:
@@ -79,14 +86,18 @@ def listing(api: str, prefix: str) -> tuple[dict[str, bytes], int]:
     return {item["key"]: value(item) for item in items}, index
 
 
-def watch(api: str, prefix: str) -> None:
+def watch(api: str, prefix: str, renew: Callable[[], None]) -> None:
+    interval, renewal_due = TTL_SECONDS // 4, time.monotonic()
     while True:
         try:
             copy, index = listing(api, prefix)
             print(f"listed {len(copy)} keys", flush=True)
-            query = {"prefix": prefix, "from": str(index + 1)}
+            query = {"prefix": prefix, "from": str(index + 1), "wait": str(interval)}
             while True:
-                page = call(api, "metadata-changes", None, **query)
+                if time.monotonic() >= renewal_due:
+                    renewal_due = time.monotonic() + interval
+                    renew()
+                page = call(api, "metadata-changes", None, "GET", **query)
                 for change in page["changes"]:
                     for edit in change["edits"]:
                         if "value" in edit:
@@ -119,7 +130,9 @@ if __name__ == "__main__":
         guard_token(sys.argv[1])
     try:
         print(f"run {increment(sys.argv[1], sys.argv[2] + 'runs')}", flush=True)
-        watch(sys.argv[1], sys.argv[2])
+        name = f"{sys.argv[2]}watchers/{uuid.uuid4()}"
+        with scope(sys.argv[1], name, socket.gethostname()) as renewal:
+            watch(sys.argv[1], sys.argv[2], renewal)
     except Refused as refusal:
         sys.exit(f"refused: {refusal}")
     except KeyboardInterrupt:

@@ -95,18 +95,24 @@ struct StartTests {
   func curl() async throws {
     try await withMember { server, folder in
       let api = "http://\(try #require(server.apiAddress))/v1"
-      for heading in ["Put, get and swap", "Watch a prefix"] {
+      let headings = [
+        "Put, get and swap", "Watch a prefix", "Counters and ids", "Keys that expire",
+        "Many keys at once",
+      ]
+      for heading in headings {
         try await PageSession(of: keysPage, under: heading).check(
           in: folder, replacing: ["$api": api])
       }
     }
   }
 
-  @Test("The Python program swaps, lists, watches, and lists again after a 410", .needs("python3"))
+  @Test(
+    "The Python program counts, renews, watches, and lists again after a 410", .needs("python3"))
   func python() async throws {
     let program = try Checkout.text(of: "Docs/Examples/keys.py")
     let blocks = try Checkout.text(of: keysPage).components(separatedBy: "```python\n").dropFirst()
-    #expect(blocks.map { program.contains($0.components(separatedBy: "```")[0]) } == [true, true])
+    #expect(
+      blocks.map { program.contains($0.components(separatedBy: "```")[0]) } == [true, true, true])
     try await withMember { server, folder in
       let (jobs, plane) = (Keyspace<Int>("jobs/"), server.client)
       try await plane.atomically { edit in
@@ -125,12 +131,14 @@ struct StartTests {
         try await keepLooking(for: lines) { printed.count >= expected.count || !running.isRunning }
         try #require(printed == expected)
       }
-      try await expectLines("run 7\nlisted 1501 keys")
+      try await expectLines("run 7\nlisted 1502 keys")
+      let own = server.member.snapshot().metadata(prefix: Array("jobs/watchers/".utf8)).entries
+      #expect(own.map(\.expiry) == [.unlessRenewed(within: .seconds(60))])
       try await plane.delete("runs", from: jobs)
       try await expectLines("'jobs/runs' is None")
       // The member does not keep so many deletions for its watchers.
       _ = try await plane.deleteMetadata(prefix: Array("jobs/old/".utf8))
-      try await expectLines("listed 0 keys")
+      try await expectLines("listed 1 keys")
       try await plane.put(1, at: "new", in: jobs)
       try await expectLines("'jobs/new' is b'1'")
     }
