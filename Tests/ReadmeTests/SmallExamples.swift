@@ -2,7 +2,7 @@ import AionCluster
 import Testing
 
 private func clearPlans(on plane: some CommandProposer) async throws {
-  try await plane.atomically { edit in try edit.deleteAll(from: plans) }
+  try await plane.deleteAll(from: plans)
 }
 
 private func announce(
