@@ -58,13 +58,3 @@ struct AiondService: MeasuredService {
     return latencies
   }
 }
-
-extension ClusterRig {
-  /// The shipped client with its default settings.
-  func benchmarkClient(_ number: Int) -> RemoteControlPlane {
-    var configuration = RemoteConfiguration(
-      addresses: addresses, name: "bench-\(number)", seed: UInt64(number))
-    configuration.security = security
-    return RemoteControlPlane(configuration)
-  }
-}

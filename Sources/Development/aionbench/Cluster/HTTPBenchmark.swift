@@ -35,9 +35,7 @@ struct HTTPBenchmark: AsyncParsableCommand {
     defer { rig.close() }
     try rig.startAll()
     let plane = RemoteControlPlane(rig.client)
-    while try await plane.status().featureLevel < .newest {
-      try await Task.sleep(for: .milliseconds(20))
-    }
+    try await plane.waitForNewestLevel()
     let leader = try await rig.leader()
     let (port, follower) = (try rig.apiPort(of: leader), try rig.apiPort(of: leader % 3 + 1))
     try compareWrites(at: port, in: folder)

@@ -28,16 +28,10 @@ struct HoldsBenchmark: AsyncParsableCommand {
   }
 
   func run() async throws {
-    let rig = try ClusterRig(
-      program: ProgramPath.find("aiond") ?? "aiond",
-      folder: "\(directory)/holds-\(ProcessInfo.processInfo.processIdentifier)", founders: 3)
-    RigInterruption.close(rig)
+    let rig = try await ClusterRig.readyGroup(
+      in: "\(directory)/holds-\(ProcessInfo.processInfo.processIdentifier)")
     defer { rig.close() }
-    try rig.startAll()
     let (first, second) = (rig.benchmarkClient(1), rig.benchmarkClient(2))
-    while try await first.status().featureLevel < .newest {
-      try await Task.sleep(for: .milliseconds(50))
-    }
     var samples = [
       "hand-over, ms", "takeover with a TTL of \(ttl) s, ms", "losses, leader killed",
       "losses, leader frozen",

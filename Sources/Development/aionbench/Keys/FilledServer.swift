@@ -27,9 +27,7 @@ final class FilledServer: Sendable {
 
   func fill() async throws {
     _ = try await rig.leader()
-    while try await client.status().featureLevel < .newest {
-      try await Task.sleep(for: .milliseconds(50))
-    }
+    try await client.waitForNewestLevel()
     try await client.setMetadataRoom(Limits.largestMetadataRoom)
     try await JobQueue(on: client, length: keys).fill()
     // The background work of the loading would slow the first measurements of both servers.
@@ -87,7 +85,7 @@ final class FilledServer: Sendable {
   }
 
   func pauseForSnapshot() async throws -> Duration {
-    try await longestWrite { try await client.manage(.compact) }
+    try await longestWrite(of: put) { try await client.manage(.compact) }
   }
 
   /// - Returns: The time until the new member has all keys, and the longest write meanwhile.
@@ -96,29 +94,11 @@ final class FilledServer: Sendable {
     // Starting a process blocks a thread that the writer may need.
     let number = try rig.grow()
     let address = rig.addresses[number - 1]
-    let pause = try await longestWrite {
+    let pause = try await longestWrite(of: put) {
       while (try? await client.within(.seconds(1)).status(at: address).applied) ?? .zero < index {
         try await Task.sleep(for: .milliseconds(50))
       }
     }
     return (clock.now - start, pause)
-  }
-
-  /// Of one writer that never pauses.
-  private func longestWrite(during work: () async throws -> Void) async throws -> Duration {
-    _ = try await put(0)
-    let writer = Task {
-      var longest = Duration.zero
-      for number in 0... {
-        // A cancelled write would be left unsettled.
-        longest = max(longest, try await Task { try await put(number) }.value)
-        if Task.isCancelled { break }
-      }
-      return longest
-    }
-    defer { writer.cancel() }
-    try await work()
-    writer.cancel()
-    return try await writer.value
   }
 }

@@ -127,12 +127,10 @@ struct KeysBenchmark: AsyncParsableCommand {
     _ names: [String], rounds: Int? = nil, _ figure: (Int) async throws -> Double
   ) async throws -> [Sample] {
     StandardError.print("  \(names[0])")
-    var samples = names.map(Sample.init)
-    var ratio = Sample(name: "  the second, in percent of the first")
-    for round in 0..<(rounds ?? self.rounds) {
-      for side in samples.indices { samples[side].add(try await figure(side)) }
-      ratio.add(100 * samples[1].rounds[round] / samples[0].rounds[round])
+    let samples = try await Sample.inTurns(names, rounds: rounds ?? self.rounds) { side, _ in
+      try await figure(side)
     }
+    let ratio = samples[1].percent(of: samples[0], called: "  the second, in percent of the first")
     return samples + [ratio]
   }
 }

@@ -34,3 +34,23 @@ struct Sample: Encodable {
     try container.encode(rounds, forKey: .rounds)
   }
 }
+
+extension Sample {
+  /// A sample for each side. The sides take turns in each round.
+  static func inTurns(
+    _ names: [String], rounds: Int, _ figure: (_ side: Int, _ round: Int) async throws -> Double
+  ) async throws -> [Sample] {
+    var samples = names.map(Sample.init)
+    for round in 0..<rounds {
+      for side in samples.indices { samples[side].add(try await figure(side, round)) }
+    }
+    return samples
+  }
+
+  /// The ratio of the two samples, round by round.
+  func percent(of other: Sample, called name: String) -> Sample {
+    var ratio = Sample(name: name)
+    for (own, other) in zip(rounds, other.rounds) { ratio.add(100 * own / other) }
+    return ratio
+  }
+}

@@ -1,4 +1,3 @@
-import CSQLite
 import Dispatch
 
 /// SQLite takes one writer at a time. Tasks that share one connection need no busy handler. A task
@@ -40,61 +39,29 @@ struct QueuedSQLiteBank: Bank, @unchecked Sendable {
   }
 }
 
-private final class SQLiteAccounts {
-  private var database: OpaquePointer?
-  private var statements: [String: OpaquePointer] = [:]
+private struct SQLiteAccounts {
+  private let sqlite: SQLiteConnection
 
   init(at path: String) throws {
-    guard sqlite3_open(path, &database) == SQLITE_OK else {
-      throw BenchmarkFailure("SQLite cannot open \(path)")
-    }
-    try run("PRAGMA journal_mode=WAL")
-    try run("PRAGMA synchronous=FULL")
-    try run("CREATE TABLE accounts (name BLOB PRIMARY KEY, json BLOB) WITHOUT ROWID")
-  }
-
-  deinit {
-    for statement in statements.values { sqlite3_finalize(statement) }
-    sqlite3_close(database)
+    sqlite = try SQLiteConnection(at: path)
+    try sqlite.run("CREATE TABLE accounts (name BLOB PRIMARY KEY, json BLOB) WITHOUT ROWID")
   }
 
   func open(_ name: String) throws {
-    try run("INSERT INTO accounts VALUES (?, ?)", Array(name.utf8), Account(owner: name).json())
+    try sqlite.run(
+      "INSERT INTO accounts VALUES (?, ?)", Array(name.utf8), Account(owner: name).json())
   }
 
   func transfer(from source: String, to target: String) throws {
-    try run("BEGIN IMMEDIATE")
+    try sqlite.run("BEGIN IMMEDIATE")
     for changed in [try account(source).adding(-1), try account(target).adding(1)] {
-      try run(
+      try sqlite.run(
         "UPDATE accounts SET json = ? WHERE name = ?", changed.json(), Array(changed.owner.utf8))
     }
-    try run("COMMIT")
+    try sqlite.run("COMMIT")
   }
 
   func account(_ name: String) throws -> Account {
-    try .named(name, json: run("SELECT json FROM accounts WHERE name = ?", Array(name.utf8)))
-  }
-
-  /// - Returns: The first value of the first row.
-  @discardableResult
-  private func run(_ text: String, _ values: [UInt8]...) throws -> [UInt8] {
-    var statement = statements[text]
-    if statement == nil {
-      sqlite3_prepare_v2(database, text, -1, &statement, nil)
-      statements[text] = statement
-    }
-    defer { sqlite3_reset(statement) }
-    let transient = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
-    for (place, value) in values.enumerated() {
-      sqlite3_bind_blob(statement, Int32(place + 1), value, Int32(value.count), transient)
-    }
-    switch sqlite3_step(statement) {
-    case SQLITE_DONE: return []
-    case SQLITE_ROW:
-      let start = sqlite3_column_blob(statement, 0)
-      return Array(
-        UnsafeRawBufferPointer(start: start, count: Int(sqlite3_column_bytes(statement, 0))))
-    default: throw BenchmarkFailure("\(text): \(String(cString: sqlite3_errmsg(database)))")
-    }
+    try .named(name, json: sqlite.run("SELECT json FROM accounts WHERE name = ?", Array(name.utf8)))
   }
 }

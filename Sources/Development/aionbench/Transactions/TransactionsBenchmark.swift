@@ -82,16 +82,9 @@ struct TransactionsBenchmark: AsyncParsableCommand {
   }
 
   private func group() async throws -> [Sample] {
-    let rig = try ClusterRig(
-      program: ProgramPath.find("aiond") ?? "aiond", folder: folder + "/aiond", founders: 3)
-    RigInterruption.close(rig)
+    let rig = try await ClusterRig.readyGroup(in: folder + "/aiond")
     defer { rig.close() }
-    try rig.startAll()
-    _ = try await rig.leader()
     let clients = (0..<64).map(rig.benchmarkClient)
-    while try await clients[0].status().featureLevel < .newest {
-      try await Task.sleep(for: .milliseconds(50))
-    }
     let etcd = try EtcdService(in: folder + "/etcd", record: BenchmarkRecord(), tls: nil)
     defer { etcd.close() }
     let port = try etcd.membersFromLeader()[0].port
@@ -130,9 +123,6 @@ struct TransactionsBenchmark: AsyncParsableCommand {
   private func compare(
     _ stores: KeyValuePairs<String, [any Bank]>, pairs: [(ours: Int, other: Int)] = [(0, 1)]
   ) async throws -> [Sample] {
-    var samples = stores.map {
-      Sample(name: "\($0.key), \($0.value.count) at a time: transfers a second")
-    }
     var made = stores.map { _ in 0 }
     for (_, banks) in stores {
       _ = try await sumOverAccounts(of: banks) { bank, name in
@@ -140,21 +130,17 @@ struct TransactionsBenchmark: AsyncParsableCommand {
         return 0
       }
     }
-    var ratios = pairs.map {
-      Sample(name: "  \(stores[$0.ours].key), in percent of \(stores[$0.other].key)")
+    let names = stores.map { "\($0.key), \($0.value.count) at a time: transfers a second" }
+    let samples = try await Sample.inTurns(names, rounds: rounds) { place, round in
+      let start = ContinuousClock.now
+      let count = try await transfers(
+        at: stores[place].value, in: round, until: start + .seconds(seconds))
+      made[place] += count
+      return Double(count) / (ContinuousClock.now - start).seconds
     }
-    for round in 0..<rounds {
-      for (place, store) in stores.enumerated() {
-        let start = ContinuousClock.now
-        let count = try await transfers(
-          at: store.value, in: round, until: start + .seconds(seconds))
-        samples[place].add(Double(count) / (ContinuousClock.now - start).seconds)
-        made[place] += count
-      }
-      for (place, pair) in pairs.enumerated() {
-        let (ours, other) = (samples[pair.ours].rounds[round], samples[pair.other].rounds[round])
-        ratios[place].add(100 * ours / other)
-      }
+    let ratios = pairs.map { ours, other in
+      samples[ours].percent(
+        of: samples[other], called: "  \(stores[ours].key), in percent of \(stores[other].key)")
     }
     for (store, count) in zip(stores, made) {
       guard
@@ -192,16 +178,6 @@ struct TransactionsBenchmark: AsyncParsableCommand {
         sum += try await body(banks[task], "\(number)")
       }
       return sum
-    }
-  }
-
-  private func sum(
-    over tasks: Range<Int>, on executor: (any TaskExecutor)? = nil,
-    _ body: @escaping @Sendable (Int) async throws -> Int
-  ) async throws -> Int {
-    try await withThrowingTaskGroup { group in
-      for task in tasks { group.addTask(executorPreference: executor) { try await body(task) } }
-      return try await group.reduce(0, +)
     }
   }
 }

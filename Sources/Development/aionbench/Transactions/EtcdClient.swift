@@ -1,0 +1,90 @@
+import AionCatalog
+import AionWire
+import Dispatch
+import Synchronization
+
+/// One connection to etcd, with a thread of its own for the calls, which block.
+final class EtcdClient: Sendable {
+  private let connection: Mutex<GRPCConnection>
+  private let thread = DispatchQueue(label: "etcd client")
+
+  init(port: Int) throws { connection = Mutex(try GRPCConnection(to: port)) }
+
+  func run<Answer: Sendable>(
+    _ body: @escaping @Sendable (inout GRPCConnection) throws -> Answer
+  ) async throws -> Answer {
+    try await withCheckedThrowingContinuation { continuation in
+      thread.async {
+        continuation.resume(with: Result { try self.connection.withLock { try body(&$0) } })
+      }
+    }
+  }
+}
+
+// The numbers of the fields are those of etcd's rpc.proto.
+
+/// A key of etcd as it was read.
+struct EtcdEntry {
+  let key: [UInt8]
+  let value: [UInt8]
+  /// That of the key's last modification.
+  let revision: UInt64
+
+  /// The first entry of a `RangeResponse`.
+  fileprivate init(in response: MessageFields) throws(WireError) {
+    let entry = try response.required(2)
+    key = try entry.bytes(1)
+    value = try entry.bytes(5)
+    revision = try entry.number(3)
+  }
+}
+
+extension GRPCConnection {
+  mutating func put(_ value: [UInt8], at key: [UInt8]) throws {
+    var request = WireWriter()
+    request.bytes(1, key)
+    request.bytes(2, value)
+    _ = try call("/etcdserverpb.KV/Put", request.take())
+  }
+
+  /// - Parameter isLocal: Whether the read need not be linearizable.
+  mutating func get(_ key: [UInt8], isLocal: Bool = false) throws -> EtcdEntry {
+    var request = WireWriter()
+    request.bytes(1, key)
+    request.bool(7, isLocal)
+    let answer = try call("/etcdserverpb.KV/Range", request.take())
+    return try WireReader.reading(answer) { reader throws(WireError) in
+      try EtcdEntry(in: MessageFields(reader))
+    }
+  }
+
+  /// Writes all the values, unless one of the entries has changed since it was read.
+  ///
+  /// - Returns: Whether it has written.
+  mutating func swap(_ changes: [(entry: EtcdEntry, value: [UInt8])]) throws -> Bool {
+    var request = WireWriter()
+    for (entry, value) in changes { request.replace(entry, with: value) }
+    let answer = try call("/etcdserverpb.KV/Txn", request.take())
+    return try WireReader.reading(answer) { reader throws(WireError) in
+      try MessageFields(reader).has(2)
+    }
+  }
+}
+
+extension WireWriter {
+  /// Adds a comparison and a put to a `TxnRequest`.
+  fileprivate mutating func replace(_ entry: EtcdEntry, with value: [UInt8]) {
+    let targetOfModification: UInt64 = 2
+    message(1) { comparison in
+      comparison.varint(2, targetOfModification)
+      comparison.bytes(3, entry.key)
+      comparison.varint(6, entry.revision)
+    }
+    message(2) { operation in
+      operation.message(2) { put in
+        put.bytes(1, entry.key)
+        put.bytes(2, value)
+      }
+    }
+  }
+}
