@@ -33,7 +33,7 @@ struct AionBench: AsyncParsableCommand {
       """,
     subcommands: [
       AgentsBenchmark.self, HostsBenchmark.self, HTTPBenchmark.self, CatalogBenchmark.self,
-      ClusterBenchmark.self, CommitBenchmark.self, StoreBenchmark.self,
+      ClusterBenchmark.self, CommitBenchmark.self, CountersBenchmark.self, StoreBenchmark.self,
       FollowerBenchmark.self, HoldsBenchmark.self, HotPathRun.self, InstructionsBenchmark.self,
       KeysBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,

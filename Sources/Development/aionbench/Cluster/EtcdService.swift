@@ -18,6 +18,12 @@ final class EtcdService: MeasuredService {
   private let endpoints: [String]
   private let tls: TLSFiles?
 
+  /// Whether `PATH` has both programs.
+  static var isInstalled: Bool {
+    (try? ChildProcess.output(of: "etcd", ["--version"])) != nil
+      && (try? ChildProcess.output(of: "etcdctl", ["version"])) != nil
+  }
+
   /// Starts the processes, and waits until they answer.
   ///
   /// - Parameter tls: The certificate of all members. `h2load` cannot show one, so only members do.

@@ -14,12 +14,15 @@ struct JobQueue: Sendable {
     self.length = length
   }
 
-  func fill() async throws {
+  /// - Parameter expiry: That of the job with this number.
+  func fill(inBatchesOf size: Int = 10_000, expiry: (Int) -> KeyExpiry? = { _ in nil }) async throws
+  {
     let value = Array("\"\(Self.value)\"".utf8)
-    for first in stride(from: 0, to: length, by: 10_000) {
-      let keys = (first..<min(length, first + 10_000)).map { Self.jobs.prefix + $0.keyText }
-      _ = try await plane.propose(
-        CommandBatch(keys.map { .putMetadata(Array($0.utf8), value: value) }))
+    for first in stride(from: 0, to: length, by: size) {
+      let puts = (first..<min(length, first + size)).map { number in
+        Command.put(Self.jobs.storedKey(number).bytes, value: value, in: .cluster, expiry(number))
+      }
+      _ = try await plane.propose(CommandBatch(puts))
     }
   }
 

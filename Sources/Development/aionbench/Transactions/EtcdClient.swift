@@ -69,6 +69,20 @@ extension GRPCConnection {
       try MessageFields(reader).has(2)
     }
   }
+
+  /// The same for one entry. If that has changed, the same request reads it again.
+  ///
+  /// - Returns: The entry as it is now; nil if the value was written.
+  mutating func swap(_ entry: EtcdEntry, for value: [UInt8]) throws -> EtcdEntry? {
+    var request = WireWriter()
+    request.replace(entry, with: value)
+    request.message(3) { operation in operation.message(1) { $0.bytes(1, entry.key) } }
+    let answer = try call("/etcdserverpb.KV/Txn", request.take())
+    return try WireReader.reading(answer) { reader throws(WireError) -> EtcdEntry? in
+      let response = MessageFields(reader)
+      return try response.has(2) ? nil : EtcdEntry(in: response.required(3).required(1))
+    }
+  }
 }
 
 extension WireWriter {
