@@ -20,7 +20,7 @@ struct ExpiryTests {
       let edits = try #require(try await changes.next()?.edits)
       #expect(edits.map(\.key) == [Array("n/a".utf8)])
       #expect(edits.map(\.value) == [nil])
-      let expiry = try await tested.plane.metadata(Array("n/b".utf8))?.expiry
+      let expiry = try await tested.plane.expiry(of: "b", in: numbers)
       #expect(expiry?.ttl == .hour)
       #expect(expiry?.deadline != nil)
     }

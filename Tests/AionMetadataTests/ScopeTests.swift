@@ -136,6 +136,7 @@ struct ScopeTests {
       }
       #expect(message.hasSuffix("setMetadataRoom"))
       try await plane.whileHolding("sweeper", in: owners, ttl: .hour) { _ in
+        try await plane.add(-1, to: "a", in: numbers)
         try await plane.delete("a", from: numbers)
       }
       #expect(try await plane.metadataUsage().used == .zero)

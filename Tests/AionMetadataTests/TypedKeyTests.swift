@@ -24,6 +24,8 @@ struct TypedKeyTests {
       try await plane.put(2, at: "a,/b", in: links.within(root))
       try await plane.put(3, at: (root, "R&D"), in: links)
       #expect(try await plane.get("R&D", from: links.within(home)) == 1)
+      let names = Keyspace<Int>("link/").within(home).keyed(by: String.self)
+      #expect(try await plane.get("R&D", from: names) == 1)
       #expect(try await words(plane.list(links.within(root))) == "R&D=3 a,/b=2")
       #expect(try await plane.keys(links, after: (root, "R&D")).map(\.0) == [root, home])
       let stored = "link/" + String(keyParts: 10, "R&D")
@@ -72,6 +74,14 @@ struct TypedKeyTests {
       }
       let sorted = blobs.sorted { $0.lexicographicallyPrecedes($1) }
       try #require(blobs.map(\.keyText).sorted().map(Data.init(keyText:)) == sorted, comment)
+    }
+  }
+
+  @Test("A date that another language has written in microseconds is a valid key")
+  func microseconds() {
+    for fraction in ["123000000", "123456000", "999999000"] {
+      let text = 1_799_000_000.keyText + "." + fraction
+      #expect(Date(keyText: text)?.keyText == text)
     }
   }
 

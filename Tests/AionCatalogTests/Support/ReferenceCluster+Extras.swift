@@ -130,11 +130,12 @@ extension ReferenceCluster {
     _ value: [UInt8], at key: [UInt8], in database: DatabaseID, expecting expected: LogIndex? = nil,
     index: UInt64, reserve: Int = 0
   ) throws(ClusterError) {
+    let before = usedRoom
     try removeMetadata(key, database, expected)
     extras.metadata.append(
       MetadataEntry(database: database, key: key, value: value, index: LogIndex(index)))
     extras.metadata.sort { ($0.database, $0.key.hexadecimal) < ($1.database, $1.key.hexadecimal) }
-    if usedRoom > extras.room + reserve {
+    if usedRoom > max(before, extras.room + reserve) {
       throw Refusals.overLimit(("bytes of all metadata", usedRoom, extras.room + reserve))
     }
   }

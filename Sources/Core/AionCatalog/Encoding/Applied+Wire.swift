@@ -10,12 +10,21 @@ extension Applied {
     writer.varint(3, placementEpoch.rawValue)
     writer.bool(4, hasChanges)
     writer.varint(5, UInt64(outcomes.count))
+    var hasOutcomesOfKeys = false
     for (place, outcome) in outcomes.enumerated() where outcome != .done {
-      // Release 0.7.0 reads the outcomes in a state's sessions, and refuses one that it does not
-      // know. So these are in a field that it skips.
-      writer.message(outcome.isOfKeys ? 8 : 6) { outcome.encode(into: &$0, place: place) }
+      if outcome.isOfKeys {
+        hasOutcomesOfKeys = true
+      } else {
+        writer.message(6) { outcome.encode(into: &$0, place: place) }
+      }
     }
     for warning in warnings { writer.string(7, warning) }
+    guard hasOutcomesOfKeys else { return }
+    // Release 0.7.0 reads the outcomes in a state's sessions, and refuses one that it does not
+    // know. So these are in a field that it skips.
+    for (place, outcome) in outcomes.enumerated() where outcome.isOfKeys {
+      writer.message(8) { outcome.encode(into: &$0, place: place) }
+    }
   }
 
   package init(from reader: inout WireReader) throws(WireError) {

@@ -25,7 +25,8 @@ package final class Expirer: Sendable {
     let start: LogIndex
     var schedule: ExpirySchedule
     var clocks = VoterClocks()
-    var lastLook: Duration
+    /// By `KeyClock.elapsed`, and by its monotonic time.
+    var lastLook: (elapsed: Duration, time: Duration)
     var isSwept = false
   }
 
@@ -106,7 +107,9 @@ package final class Expirer: Sendable {
     if former?.start != start { former = nil }
     var own =
       former.take()
-      ?? Term(start: start, schedule: ExpirySchedule(termStart: start), lastLook: clock.elapsed)
+      ?? Term(
+        start: start, schedule: ExpirySchedule(termStart: start),
+        lastLook: (clock.elapsed, clock.monotonic))
     // A new leader may not have applied the last entries of the former one yet.
     let isComplete = log.state.applied >= start.previous
     var deleted = 0
@@ -121,8 +124,11 @@ package final class Expirer: Sendable {
   private func deleteSome(in term: inout Term) async -> Int? {
     let state = log.state
     let now = clock.monotonic
-    let gap = clock.elapsed - exchange(&term.lastLook, with: clock.elapsed)
-    if gap > Self.longestGap || !log.takesWrites { term.schedule.noteOutage(at: now) }
+    let last = exchange(&term.lastLook, with: (clock.elapsed, now))
+    // The time that a test has skipped is no part of the gap.
+    let gap = term.lastLook.elapsed - last.elapsed
+    if gap > Self.longestGap { term.schedule.noteOutage(at: last.time + gap) }
+    if !log.takesWrites { term.schedule.noteOutage(at: now) }
     term.clocks.addMissing(from: log.clocks(by: clock))
     let reached = term.clocks.earliest(of: log.voters, at: now)
     let due = term.schedule.takeDue(in: state, at: now, reached: reached, limit: Self.keysPerEntry)

@@ -103,6 +103,10 @@ extension MetadataRange {
 }
 
 extension [UInt8] {
+  func commonPrefix(with other: [UInt8]) -> [UInt8] {
+    zip(self, other).prefix { $0 == $1 }.map(\.0)
+  }
+
   fileprivate func precedes(_ other: [UInt8]) -> Bool {
     withUnsafeBytes { own in other.withUnsafeBytes { compareBytes(own, $0) < 0 } }
   }

@@ -100,6 +100,8 @@ extension KeyRights {
     case .counts(let ranges): for range in ranges { try check(reading: range) }
     // The scope also has the keys between them.
     case .keys(let keys, let database):
+      // Without any key, the answer would still tell whether the database exists.
+      if keys.isEmpty { try check(scope: .catalog) }
       for key in keys { try check(reading: MetadataKey(database: database, bytes: key)) }
     }
   }

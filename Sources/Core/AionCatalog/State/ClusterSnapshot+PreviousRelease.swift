@@ -14,6 +14,12 @@ extension ClusterSnapshot {
     // It would encode these again without their sums.
     for (_, write) in keyedWrites.elements
     where write.record.applied.outcomes.contains(where: \.isOfKeys) { state.remove(write.record) }
+    if !hasMetadataRoom(for: 0) {
+      // As in `plainForms`.
+      var lifted = cluster
+      lifted.metadataRoom = Limits.largestMetadataRoom
+      state.put(lifted)
+    }
     state.snapshot.featureLevel = level
     return state.snapshot
   }

@@ -21,9 +21,9 @@ extension ClusterState {
       return MetadataRecord.remove(snapshot.metadataRecords.elements(in: range), from: &self)
     }
     let keys = snapshot.metadataRecords.extract(ranks: ranks)
-    let ends = zip(keys.first?.key.bytes ?? [], keys.last?.key.bytes ?? [])
+    let shared = (keys.first?.key.bytes ?? []).commonPrefix(with: keys.last?.key.bytes ?? [])
     // A full summary would make the watchers of all other prefixes list again.
-    note(.manyEntries(range.database, prefix: prefix ?? ends.prefix { $0 == $1 }.map(\.0)))
+    note(.manyEntries(range.database, prefix: prefix ?? shared))
     let length = discard(consume keys)
     snapshot.countKeys(-length, of: range.database)
   }

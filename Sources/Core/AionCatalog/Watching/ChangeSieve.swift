@@ -95,7 +95,8 @@ extension CommandKeys {
       outcome.sum.map { .entry(key: addition.key.bytes, value: $0.json, addition.key.database) }
     case .writes(.expire(let key)):
       outcome == .skipped ? nil : .entry(key: key.bytes, value: nil, key.database)
-    case .writes(.deleteRange(let range)): .manyEntries(range.database)
+    case .writes(.deleteRange(let range)):
+      .manyEntries(range.database, prefix: range.start.commonPrefix(with: range.end ?? []))
     case .writes(.delete(let key, _)): .entry(key: key.bytes, value: nil, key.database)
     case .writes(.deleteAll(let prefix)): .manyEntries(prefix.database, prefix: prefix.bytes)
     case .dropsDatabase(let id), .undropsDatabase(let id), .purgesDatabase(let id): .manyEntries(id)

@@ -18,6 +18,13 @@ extension CommandProposer {
       expiry: KeyExpiry(after: ttl))
   }
 
+  /// When a key goes by itself; nil if it stays, or does not exist.
+  public func expiry<Space: KeyspaceProtocol>(
+    of key: Space.KeyArgument, in keyspace: Space
+  ) async throws(ClusterError) -> KeyExpiry? {
+    try await read(MetadataQuery(key: keyspace.storedKey(key))).entries.first?.expiry
+  }
+
   /// Adds to an integer without reading it, so that no other addition conflicts with it.
   ///
   ///     try await plane.add(1, to: client, in: requests, atMost: 100, ttl: .seconds(60))

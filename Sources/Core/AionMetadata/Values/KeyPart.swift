@@ -42,7 +42,11 @@ extension Date: KeyPart {
     // The subtraction is exact only from the date's own reference, which is in 2001.
     let time = Swift.min(Swift.max(-1e18, timeIntervalSinceReferenceDate), 1e18)
     let whole = time.rounded(.down)
-    let nanoseconds = Int(((time - whole) * 1e9).rounded())
+    // The fewest digits that give this date again, so that a key such as ….123000000 is valid.
+    let rounded = [1_000_000, 1_000, 1].lazy.map { unit in
+      Int(((time - whole) * 1e9 / Double(unit)).rounded()) * unit
+    }
+    let nanoseconds = rounded.first { whole + Double($0) / 1e9 == time } ?? rounded[2]
     let seconds = Int(whole) + Self.secondsTo2001 + nanoseconds / 1_000_000_000
     return seconds.keyText + "." + String(1_000_000_000 + nanoseconds % 1_000_000_000).dropFirst()
   }

@@ -20,6 +20,8 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   /// listing with an error.
   private var reportInvalid: (@Sendable (String, ClusterError) -> Void)?
   var droppedFields: [String] = []
+  /// Whether `within` has fixed first parts, so that a typed key is a further part.
+  private(set) var isWithinParts = false
 
   /// - Parameter prefix: End it with a separator. Otherwise `plan` also lists the keys of `planet`.
   public init(_ prefix: String, in database: DatabaseID = .cluster) {
@@ -39,6 +41,7 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
     var narrowed = Keyspace(prefix + parts.joined(), in: database)
     narrowed.reportInvalid = reportInvalid
     narrowed.droppedFields = droppedFields
+    narrowed.isWithinParts = true
     return narrowed
   }
 

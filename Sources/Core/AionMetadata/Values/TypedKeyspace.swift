@@ -34,11 +34,7 @@ public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceP
   /// The keys with this first part. Each is then named by its second part.
   public func within<A: KeyPart, B: KeyPart>(_ first: A) -> TypedKeyspace<B, Value>
   where Key == (A, B) {
-    TypedKeyspace<B, Value>(_untyped.within(first)) {
-      String(keyParts: $0)
-    } decode: {
-      $0.keyParts(B.self)
-    }
+    _untyped.within(first).keyed(by: B.self)
   }
 
   /// The keys with this first part. Each is then named by its other two parts.
@@ -72,9 +68,12 @@ public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceP
 }
 
 extension Keyspace {
-  /// The same entries, with keys of this type. A key is stored as its `keyText`.
+  /// The same entries, with keys of this type. A key is stored as its `keyText`; after `within`,
+  /// as a last part.
   public func keyed<A: KeyPart>(by _: A.Type) -> TypedKeyspace<A, Value> {
-    TypedKeyspace(self, encode: { $0.keyText }, decode: { A(keyText: $0) })
+    isWithinParts
+      ? TypedKeyspace(self, encode: { String(keyParts: $0) }, decode: { $0.keyParts(A.self) })
+      : TypedKeyspace(self, encode: { $0.keyText }, decode: { A(keyText: $0) })
   }
 
   /// The same entries, with keys of two parts. A key is stored as by `String(keyParts:)`.

@@ -60,6 +60,8 @@ extension ClusterSnapshot {
   package func requireMetadataRoom(
     for growth: Int, beside reserve: ByteCount = .zero
   ) throws(ClusterError) {
+    // Only holds can take a store beyond its room, and they must not stop the writes that empty it.
+    guard growth > 0 else { return }
     try require(
       metadataLength.bytes + growth, atMost: (metadataRoom + reserve).bytes,
       ClusterError.allMetadata)
