@@ -11,17 +11,17 @@
 /// The reader trusts no length: it compares each with the rest of the enclosing message before it
 /// allocates anything. Every error has its offset. A reader borrows the bytes of its buffer and
 /// must not outlive it, which `WireReader.reading` ensures.
-@frozen
+@frozen @usableFromInline
 package struct WireReader {
   /// How deeply messages may be nested. Ours are nested up to six levels.
-  package static let maximumDepth = 32
+  @usableFromInline package static let maximumDepth = 32
 
   /// A field's number, its wire type, and the offset of its tag.
-  @frozen
+  @frozen @usableFromInline
   package struct Field: Sendable {
-    package var number: UInt32
-    package var type: WireType
-    package var offset: Int
+    @usableFromInline package var number: UInt32
+    @usableFromInline package var type: WireType
+    @usableFromInline package var offset: Int
 
     @inlinable
     init(number: UInt32, type: WireType, offset: Int) {

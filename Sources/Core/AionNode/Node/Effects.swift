@@ -1,3 +1,4 @@
+import AionCatalog
 package import AionLog
 package import AionModel
 package import AionRaft
@@ -42,7 +43,7 @@ package struct Effects<Machine: StateMachine> {
   package init() {}
 
   /// Removes everything, and keeps the memory for the next round.
-  @inlinable
+  @_specialize(where Machine == ClusterState)
   package mutating func removeAll() {
     replies.removeAllUnlessEmpty()
     membershipReplies.removeAllUnlessEmpty()
