@@ -31,14 +31,18 @@ final class KeyToolTests {
     }
   }
 
+  /// Shell code that deletes the hold `job`, and goes on after the signal of its loss.
+  static let losingHold =
+    #"trap 'lost=1' TERM; $CTL metadata delete job --unfenced; until [ "$lost" ]; do :; done"#
+
   @Test("An addition under a hold is refused once the hold is gone")
   func fencedAddition() async throws {
     try await members.withServer { server in
       let script = """
-        $CTL metadata add n 1; $CTL metadata delete job --unfenced; $CTL metadata add n 1; echo $?
-        $CTL metadata get n
+        $CTL metadata add n 1; \(Self.losingHold)
+        $CTL metadata add n 1; echo $?; $CTL metadata get n
         """
-      let ended = try await server.aionctl("hold job --ttl 1d", running: script)
+      let ended = try await server.aionctl("hold job --ttl 1d --kill-after 1h", running: script)
       #expect(ended.output == "1\n1\n1")
     }
   }

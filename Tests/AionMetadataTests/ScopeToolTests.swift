@@ -52,7 +52,7 @@ final class ScopeToolTests {
         $CTL metadata keep w here --ttl 1h &
         until $CTL metadata get w; do kill -0 $! || exit; done; kill $!; wait $!; echo " $?"
         """
-      let ended = try await server.aionctl("hold job --ttl 1d", running: script)
+      let ended = try await server.aionctl("hold job --ttl 1d --kill-after 1h", running: script)
       #expect(ended.output == "here 143\n")
     }
   }
@@ -71,8 +71,8 @@ final class ScopeToolTests {
   @Test("Under a hold that is gone, no key is kept and no command runs")
   func fenced() async throws {
     try await members.withServer { server in
-      let script = "$CTL metadata delete job; $CTL metadata keep w here -- echo ran; echo $?"
-      let ended = try await server.aionctl("hold job --ttl 1d", running: script)
+      let script = "\(KeyToolTests.losingHold); $CTL metadata keep w here -- echo ran; echo $?"
+      let ended = try await server.aionctl("hold job --ttl 1d --kill-after 1h", running: script)
       #expect(ended.output == "75\n")
     }
   }

@@ -62,9 +62,11 @@ struct TypedKeyTests {
     for seed: UInt64 in 0..<200 {
       var random = SplitMix64(seed: seed)
       let comment: Comment = "seed \(seed): \(TestRun.command())"
-      let scale = [1e9, 1e11][Int(seed % 2)]
+      // Within some months of 2001, a `Date` is finer than a nanosecond.
+      let (scale, sign) = ([1e9, 1e11][Int(seed % 2)], [1.0, -1.0][Int(seed / 2 % 2)])
       let dates =
-        (0..<8).map { _ in Date(timeIntervalSince1970: .random(in: -scale...scale, using: &random))
+        (0..<8).map { _ in
+          Date(timeIntervalSinceReferenceDate: sign * .random(in: 1e8...scale, using: &random))
         }
         + [.distantPast, .distantFuture]
       let texts = dates.map(\.keyText).sorted()

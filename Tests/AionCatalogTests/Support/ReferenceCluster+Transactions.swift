@@ -58,10 +58,7 @@ extension ReferenceCluster {
       extras.metadata.removeAll { $0.database == database && $0.key.starts(with: prefix) }
     case .setMetadataRoom(let room):
       if featureLevel < 6 { throw .needsFeatureLevel(6, current: featureLevel) }
-      if room.bytes > 2 << 30 {
-        throw Refusals.invalidArgument("the room for metadata can be 2 GiB at most")
-      }
-      extras.room = room.bytes
+      try setRoom(room)
     case .dropKeeping, .dropHidingKeys, .undrop, .purge, .barNode:
       try applyToDrops(command, at: index)
     case .putExpiring, .renewMetadata, .expireMetadata, .addToMetadata, .deleteMetadataRange,
@@ -72,6 +69,13 @@ extension ReferenceCluster {
       return try applyToTables(command, at: index)
     }
     return .done
+  }
+
+  private mutating func setRoom(_ room: ByteCount) throws(ClusterError) {
+    if room.bytes > 2 << 30 {
+      throw Refusals.invalidArgument("the room for metadata can be 2 GiB at most")
+    }
+    extras.room = room.bytes
   }
 
   private mutating func prepare(

@@ -19,7 +19,7 @@ package protocol ExpiringLog: Sendable {
   func noteFirstSweep(of termStart: LogIndex, deleted count: Int)
 }
 
-/// Deletes the keys that `ExpirySchedule` finds due. Every kind of control plane with a log has one.
+/// Deletes the keys that `ExpirySchedule` finds due. Each control plane with a log has one.
 package final class Expirer: Sendable {
   private struct Term {
     let start: LogIndex

@@ -61,8 +61,8 @@ extension Change {
     return change
   }
 
-  /// Whether a client that knows feature levels up to `level` can apply `readable(at:in:)`. If not, it
-  /// has to fetch the complete state again.
+  /// Whether a client that knows feature levels up to `level` can apply `readable(at:in:)`. If not,
+  /// it has to fetch the complete state again.
   ///
   /// - Parameter state: One that includes the change.
   package func canBeFollowed(knowing level: FeatureLevel, in state: ClusterSnapshot) -> Bool {

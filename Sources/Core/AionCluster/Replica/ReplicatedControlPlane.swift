@@ -158,8 +158,12 @@ extension ReplicatedControlPlane {
   ///   the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    guard let fenced = try fence(batch) else { return try await proposeAsItIs(batch) }
-    return try await fenced.propose { batch throws(ClusterError) in try await proposeAsItIs(batch) }
+    do throws(ClusterError) {
+      guard let fenced = try fence(batch) else { return try await proposeAsItIs(batch) }
+      return try await fenced.propose { own throws(ClusterError) in try await proposeAsItIs(own) }
+    } catch {
+      throw error.withAdviceOnRoom
+    }
   }
 
   @inline(__always)

@@ -32,8 +32,8 @@ extension KeyReader {
   ///     let newest = try await plane.list(jobs, reversed: true, limit: 20)
   ///
   /// One call returns entries of one state. A transaction's commit checks the keys only as far as
-  /// the listing has gone. For example, if a listing with `limit: 1` returns `a`, another writer may
-  /// add `b` without a conflict.
+  /// the listing has gone. For example, if a listing with `limit: 1` returns `a`, another writer
+  /// may add `b` without a conflict.
   ///
   /// - Parameters:
   ///   - keyspace: The entries to list.

@@ -58,8 +58,8 @@ public final class AtomicEdit: KeyReader {
     }
   }
 
-  /// Adds to an integer at the commit, as `CommandProposer.add` does. It reads nothing, so it causes
-  /// no conflict. A later read of the key sees the sum, and then depends on the key.
+  /// Adds to an integer at the commit, as `CommandProposer.add` does. It reads nothing, so it
+  /// causes no conflict. A later read of the key sees the sum, and then depends on the key.
   ///
   /// A passed bound refuses the whole transaction with `Refusals.boundPassed`.
   public func add<Space: KeyspaceProtocol>(

@@ -1,6 +1,6 @@
 /// A time by the wall clock, in nanoseconds since 1970-01-01T00:00:00Z.
 ///
-/// The state machine never reads a clock; a leader puts times into commands (Docs/Reference/Semantics.md).
+/// Only a leader reads a clock, and puts the time into a command (Docs/Reference/Semantics.md).
 @frozen
 public struct WallTime: Hashable, Comparable, Sendable, CustomStringConvertible {
   public var nanosecondsSince1970: Int64
