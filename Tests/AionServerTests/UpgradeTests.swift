@@ -75,6 +75,48 @@ struct UpgradeTests {
   }
 
   @Test(
+    "A store under load rolls to this release and back, with hosts of both",
+    arguments: [5, 6] as [FeatureLevel])
+  func thereAndBack(from level: FeatureLevel) async throws {
+    let folder = try LoopbackMembers()
+    defer { folder.remove() }
+    // With this option, the previous release leaves a new group at level 0.
+    let rig = try ClusterRig(
+      program: release.program, folder: "\(folder.folder)/rig", founders: 3,
+      options: ["--upgrade", "manual"], settings: StoreCluster.settings, hasAPI: true)
+    defer { rig.close() }
+    try rig.startAll()
+    try await withRemoteControlPlane(rig.client) { plane in
+      try await keepLooking(for: "level \(level)") {
+        (try? await plane.propose(.raiseFeatureLevel(to: level))) != nil
+      }
+    }
+    for member in rig.numbers { try rig.stop(member) }
+    let store = try await StoreCluster(
+      rig, store: release.store, folder: rig.folder, nodes: 4, shards: 4, timeToLive: 3)
+    defer { store.close() }
+    #expect(store.catalog.snapshot().featureLevel == level)
+    let today = try ["aiond", "sharded-store"].map { try #require(ProgramPath.find($0)) }
+    let trial = StoreTrial(store: store)
+    let outcome = try await trial.underLoad {
+      for (aiond, node) in [(today[0], today[1]), (release.program, release.store)] {
+        for member in rig.numbers {
+          try rig.stop(member)
+          try rig.start(member, running: aiond)
+          try await rig.wait("everyone is ready") {
+            $0.count == 3 && $0.values.allSatisfy(\.isReady)
+          }
+          try await trial.handOver(store.shards[0].key)
+        }
+        store.upgrade(to: node)
+        for name in store.names.prefix(2) { try await store.restart(name) }
+      }
+    }
+    #expect("\(outcome)".contains(/^[1-9]\d+ writes acknowledged/))
+    #expect(try await store.plane.status().featureLevel == .floor)
+  }
+
+  @Test(
     "A store under load is upgraded in turn, and then notices a lost copy",
     arguments: [false, true])
   func store(nodesFirst: Bool) async throws {
