@@ -37,7 +37,8 @@ struct RemoteHoldTests {
         while restored.snapshot.applied.next < entry.index {
           restored.apply(CommandBatch(.raiseFeatureLevel(to: 5)))
         }
-        restored.apply(CommandBatch(.putMetadata(entry.key, value: entry.value)))
+        restored.apply(
+          CommandBatch(.putExpiring(entry.key, value: entry.value, expiry: entry.expiry)))
         try #require(restored.snapshot.metadata(entry.key) == entry)
         await old.close()
         guard !isPlainWrite else {
