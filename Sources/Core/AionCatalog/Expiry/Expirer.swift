@@ -122,16 +122,7 @@ package final class Expirer: Sendable {
 
   /// - Returns: The number of deleted keys; nil if none is due, or the log takes no write.
   private func deleteSome(in term: inout Term) async -> Int? {
-    let state = log.state
-    let now = clock.monotonic
-    let last = exchange(&term.lastLook, with: (clock.elapsed, now))
-    // The time that a test has skipped is no part of the gap.
-    let gap = term.lastLook.elapsed - last.elapsed
-    if gap > Self.longestGap { term.schedule.noteOutage(at: last.time + gap) }
-    if !log.takesWrites { term.schedule.noteOutage(at: now) }
-    term.clocks.addMissing(from: log.clocks(by: clock))
-    let reached = term.clocks.earliest(of: log.voters, at: now)
-    let due = term.schedule.takeDue(in: state, at: now, reached: reached, limit: Self.keysPerEntry)
+    let due = takeDue(in: &term)
     guard !due.isEmpty else { return nil }
     guard let applied = try? await log.expire(CommandBatch(due), in: term.start) else {
       term.schedule.putBack(due)
@@ -141,6 +132,21 @@ package final class Expirer: Sendable {
     let skipped = zip(due, applied.outcomes).filter { $1 == .skipped }.map(\.0)
     term.schedule.putBack(skipped)
     return due.count - skipped.count
+  }
+
+  // Never inlined: while the state is held, each deletion would copy the nodes on its path.
+  @inline(never)
+  private func takeDue(in term: inout Term) -> [Command] {
+    let state = log.state
+    let now = clock.monotonic
+    let last = exchange(&term.lastLook, with: (clock.elapsed, now))
+    // The time that a test has skipped is no part of the gap.
+    let gap = term.lastLook.elapsed - last.elapsed
+    if gap > Self.longestGap { term.schedule.noteOutage(at: last.time + gap) }
+    if !log.takesWrites { term.schedule.noteOutage(at: now) }
+    term.clocks.addMissing(from: log.clocks(by: clock))
+    let reached = term.clocks.earliest(of: log.voters, at: now)
+    return term.schedule.takeDue(in: state, at: now, reached: reached, limit: Self.keysPerEntry)
   }
 }
 

@@ -21,9 +21,7 @@ package struct ExpirySchedule: Sendable {
     let key: MetadataKey
     let since: LogIndex
 
-    static func < (left: Due, right: Due) -> Bool {
-      left.time != right.time ? left.time < right.time : left.key < right.key
-    }
+    static func < (left: Due, right: Due) -> Bool { left.time < right.time }
   }
 
   /// The index of this leader's first entry.
@@ -32,6 +30,9 @@ package struct ExpirySchedule: Sendable {
   /// Both heaps also have keys that were written since. Those are left out when they come up.
   private var byMonotonicClock = MinimumHeap<Due>()
   private var byWallClock = MinimumHeap<Due>()
+  /// Due keys, the lowest last. Neighbours share their nodes in the state's trees, so many keys go
+  /// several times faster in this order than in that of their deadlines.
+  private var ready: [Due] = []
   /// The due keys of dropped databases. They go if their database comes back.
   private var hidden = OrderedTree<DatabaseID, [Due]>()
   private var lastOutage = Duration.zero
@@ -51,10 +52,7 @@ package struct ExpirySchedule: Sendable {
   ) -> [Command] {
     follow(state, at: now)
     var commands: [Command] = []
-    while commands.count < limit,
-      var due = byMonotonicClock.removeFirst(ifAtMost: now, by: \.time)
-        ?? reached.flatMap({ byWallClock.removeFirst(ifAtMost: $0.sinceEpoch, by: \.time) })
-    {
+    while commands.count < limit, var due = ready.popLast() ?? refill(at: now, reached: reached) {
       guard let expiry = expiry(of: due) else { continue }
       if expiry.needsRenewal, let ttl = expiry.ttl, lastOutage + ttl > now {
         due.time = lastOutage + ttl
@@ -66,6 +64,18 @@ package struct ExpirySchedule: Sendable {
       }
     }
     return commands
+  }
+
+  /// Makes all due keys ready, and takes the first.
+  private mutating func refill(at now: Duration, reached: WallTime?) -> Due? {
+    var all: [Due] = []
+    while let due = byMonotonicClock.removeFirst(ifAtMost: now, by: \.time) { all.append(due) }
+    while let reached, let due = byWallClock.removeFirst(ifAtMost: reached.sinceEpoch, by: \.time) {
+      all.append(due)
+    }
+    all.sort { $1.key < $0.key }
+    ready = all
+    return ready.popLast()
   }
 
   /// For deletions that were not applied, or were skipped because their database was dropped.
