@@ -57,6 +57,8 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   /// Only in a `CrashTest`.
   let fault: InjectedFault?
   package let directoryMark: String?
+  /// A feature level that the state has reached, so that most writes need not take its lock.
+  private let seenLevel = Atomic<UInt32>(0)
   private let expirer: Expirer
   private let numbers = NumberBlocks()
 
@@ -142,7 +144,17 @@ extension DurableControlPlane {
 
   @inline(__always)
   private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    let batch = expirer.timed(batch)
+    guard !batch.concernsTime else { return try await writeWithTime(batch) }
+    return try await enqueue(batch)
+  }
+
+  @inline(never)
+  private func writeWithTime(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    try await enqueue(expirer.timed(batch))
+  }
+
+  @inline(__always)
+  private func enqueue(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     do throws(ClusterError) {
       if losses.isFor(batch) { return try await writeThroughGate(hidingKeys(of: batch)) }
       if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
@@ -225,7 +237,9 @@ extension DurableControlPlane {
   private func missingLevel(for batch: CommandBatch) throws(ClusterError) -> FeatureLevel? {
     let levels = batch.levels
     let highest = max(levels.needed, levels.known)
+    guard max(highest, .floor).rawValue > seenLevel.load(ordering: .relaxed) else { return nil }
     let current = catalog.read { $0.featureLevel }
+    seenLevel.store(current.rawValue, ordering: .relaxed)
     guard max(highest, .floor) > current else { return nil }
     let allowed = min(maximumFeatureLevel ?? .newest, .newest)
     guard highest <= max(allowed, current) else {

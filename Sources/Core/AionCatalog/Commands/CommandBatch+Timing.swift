@@ -4,7 +4,7 @@ import AionModel
 // log fills in the deadlines of keys, and the time by which sequences are limited.
 extension CommandBatch {
   @inline(never)
-  var concernsTime: Bool { commands.indices.contains { commands[$0].concernsTime } }
+  package var concernsTime: Bool { commands.indices.contains { commands[$0].concernsTime } }
 
   func timed(at now: WallTime) -> CommandBatch {
     var timed = self

@@ -123,7 +123,10 @@ extension ClusterSnapshot {
 
   /// The entry with this key; nil if there is none.
   public func metadata(_ key: [UInt8], in database: DatabaseID = .cluster) -> MetadataEntry? {
-    metadataRecords.read(MetadataKey(database: database, bytes: key)) { entry(of: $0.record) }
+    let key = MetadataKey(database: database, bytes: key)
+    // A closure that used this state would copy all of it.
+    guard let stored = metadataRecords.read(key, { $0.record.entry }) else { return nil }
+    return MetadataEntry(stored, expiry: expiry(of: key))
   }
 
   /// The entries whose keys begin with `prefix` and are above `after`.

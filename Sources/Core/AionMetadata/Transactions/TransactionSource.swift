@@ -20,7 +20,13 @@ final class TransactionSource: @unchecked Sendable {
   private final class HeldState: Sendable {
     let snapshot: ClusterSnapshot
 
-    init(_ snapshot: ClusterSnapshot) { self.snapshot = snapshot }
+    init(_ snapshot: consuming ClusterSnapshot) { self.snapshot = snapshot }
+
+    // Never inlined: an asynchronous caller would copy the snapshot first.
+    @inline(never)
+    func answer(to read: CheckedRead) throws(ClusterError) -> CheckedRead.Answer {
+      try read.answer(from: snapshot)
+    }
   }
 
   let plane: any CommandProposer
@@ -88,10 +94,10 @@ final class TransactionSource: @unchecked Sendable {
   ) async throws(ClusterError) -> CheckedRead.Answer {
     try requireSettled(read.scope)
     guard let client else {
-      if read.checkedAt != nil, let state { return try answer(to: read, from: state.snapshot) }
+      if read.checkedAt != nil, let state { return try answer(to: read, from: state) }
       let current = try await plane.read(.nothing) { HeldState($0) }
       state = current
-      return try answer(to: read, from: current.snapshot)
+      return try answer(to: read, from: current)
     }
     var read = read
     if isPinned {
@@ -115,7 +121,7 @@ final class TransactionSource: @unchecked Sendable {
       do throws(ClusterError) {
         if read.checkedAt == nil { state = try await client.synchronizedCopy().map(HeldState.init) }
         if let state {
-          outcome = .success(try read.answer(from: state.snapshot))
+          outcome = .success(try state.answer(to: read))
         } else {
           outcome = .success(try await send(read, by: client, in: before.era))
         }
@@ -154,9 +160,9 @@ final class TransactionSource: @unchecked Sendable {
   }
 
   private func answer(
-    to read: CheckedRead, from state: ClusterSnapshot
+    to read: CheckedRead, from state: HeldState
   ) throws(ClusterError) -> CheckedRead.Answer {
-    do { return try read.answer(from: state) } catch {
+    do { return try state.answer(to: read) } catch {
       throw client == nil ? error.forEmbedder : error
     }
   }
@@ -173,7 +179,7 @@ final class TransactionSource: @unchecked Sendable {
       if reads.steps.isEmpty, let feed, let checked = reads.checkedAt, feed.published <= checked {
         return
       }
-      _ = try answer(to: reads, from: try await plane.snapshot())
+      _ = try answer(to: reads, from: HeldState(try await plane.snapshot()))
     } else if isConflictLikely, reads.checkedAt != nil {
       _ = try await answer(to: reads)
     }

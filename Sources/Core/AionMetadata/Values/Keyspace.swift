@@ -90,7 +90,7 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   /// Not for use outside this package.
   public var _untyped: Keyspace { self }
   /// Not for use outside this package.
-  public func _text(of key: any KeyPart) -> String { key.keyText }
+  public func _stored(_ key: any KeyPart) -> _StoredKey { _StoredKey(key: stored(key.keyText)) }
   /// Not for use outside this package.
   public func _key(from text: String) -> String? { text }
 }

@@ -13,16 +13,21 @@ public protocol KeyspaceProtocol<Key, Value>: Sendable {
   /// Not for use outside this package.
   var _untyped: Keyspace<Value> { get }
   /// Not for use outside this package.
-  func _text(of key: KeyArgument) -> String
+  func _stored(_ key: KeyArgument) -> _StoredKey
   /// Not for use outside this package.
   func _key(from text: String) -> Key?
 }
 
+/// Not for use outside this package.
+public struct _StoredKey {
+  let key: MetadataKey
+}
+
 extension KeyspaceProtocol {
+  package func storedKey(_ key: KeyArgument) -> MetadataKey { _stored(key).key }
+
   /// A value, and its key without the prefix.
   public typealias Entry = (key: Key, value: Value)
-
-  package func storedKey(_ key: KeyArgument) -> MetadataKey { _untyped.stored(_text(of: key)) }
 
   /// Nil if it is skipped.
   func entry(key: [UInt8], value: [UInt8]) throws(ClusterError) -> Entry? {

@@ -7,7 +7,7 @@ public import AionModel
 ///     let number = try await plane.next(inodeNumbers)
 ///
 /// Each control plane reserves a block of numbers at a time. So the numbers are unique, but those
-/// of two processes are not in order, and some are skipped. After a restore they go on above 10¹⁵.
+/// of two processes are not in order, and some are skipped. A restore makes them jump ahead.
 public struct NumberSequence: Hashable, Sendable {
   /// It is no key, but a client with the role `keys` needs the right to write a key of this name.
   public let name: String

@@ -24,7 +24,7 @@ public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceP
   }
 
   /// Not for use outside this package.
-  public func _text(of key: Key) -> String { encode(key) }
+  public func _stored(_ key: Key) -> _StoredKey { _StoredKey(key: _untyped.stored(encode(key))) }
 
   /// Not for use outside this package.
   public func _key(from text: String) -> Key? {
