@@ -22,6 +22,7 @@ public struct CatalogBackup: Sendable {
   /// Whether it was saved from a member that had applied no entry, as one that was wiped.
   package var isBlank: Bool { cluster != nil && snapshot.applied == .zero }
 
+  /// A backup of this state. Pass nil for a time or a cluster that is not known.
   public init(_ snapshot: ClusterSnapshot, savedAt: WallTime?, cluster: ClusterID?) {
     self.snapshot = snapshot
     self.savedAt = savedAt

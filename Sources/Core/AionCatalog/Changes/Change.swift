@@ -21,6 +21,7 @@ public struct Change: Hashable, Sendable {
   /// Empty unless this process has applied the batch. It is neither sent nor compared.
   package let summary: ChangeSummary
 
+  /// For a `ChangeSource` of your own. A control plane makes its changes itself.
   public init(
     at index: LogIndex, batch: CommandBatch, outcome: BatchOutcome, proposedAt: WallTime = .epoch
   ) {

@@ -51,6 +51,7 @@ public final class InMemoryControlPlane: ControlPlane, ClusterCatalog, TxnCoordi
 {
   public let log: InMemoryLog
 
+  /// - Parameter log: Pass that of another control plane in memory to share its state.
   public init(log: InMemoryLog = .byWallClock()) { self.log = log }
 }
 
@@ -58,6 +59,7 @@ public final class InMemoryControlPlane: ControlPlane, ClusterCatalog, TxnCoordi
 public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, ChangeSource, FeedOwner {
   public let log: InMemoryLog
 
+  /// - Parameter log: Pass that of another control plane in memory to share its state.
   public init(log: InMemoryLog = .byWallClock()) { self.log = log }
 }
 
@@ -66,5 +68,6 @@ public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, Change
 public final class InMemoryTxnCoordinator: TxnCoordinator, InMemoryPlane, ChangeSource, FeedOwner {
   public let log: InMemoryLog
 
+  /// - Parameter log: Pass that of another control plane in memory to share its state.
   public init(log: InMemoryLog = .byWallClock()) { self.log = log }
 }
