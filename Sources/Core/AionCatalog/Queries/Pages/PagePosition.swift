@@ -22,7 +22,8 @@ struct PagePosition {
     writer.varint(1, UInt64(key.count))
     writer.message(2) { mark.encode(into: &$0) }
     if let ticket { writer.alwaysVarint(3, ticket) }
-    return key + repeatElement(0, count: max(0, Self.paddedLength - key.count)) + writer.take()
+    let padding = [UInt8](repeating: 0, count: max(0, Self.paddedLength - key.count))
+    return key + padding + writer.take()
   }
 
   /// - Parameter bound: A position, or a plain key.
