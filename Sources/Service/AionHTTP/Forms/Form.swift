@@ -115,8 +115,7 @@ struct Declared: Sendable {
         isNamed && (member.help != nil || isNullable)
         ? JSONValue(fields: ["allOf": .list([member.schema])]) : member.schema
       schema.add("description", member.help.map { .text($0) })
-      schema.add("nullable", isNullable ? .flag(true) : nil)
-      return JSONValue.Member(member.name, schema)
+      return JSONValue.Member(member.name, isNullable ? schema.allowingNull : schema)
     }
     return JSONValue(fields: [
       "title": title.map { .text($0) }, "type": .text("object"),
@@ -153,4 +152,17 @@ struct Property<Owner>: Sendable {
 enum Properties<Owner> {
   static func buildExpression(_ property: Property<Owner>) -> Property<Owner> { property }
   static func buildBlock(_ properties: Property<Owner>...) -> [Property<Owner>] { properties }
+}
+
+extension JSONValue {
+  /// In OpenAPI 3.0, `nullable` does not widen an enum, so that must list null, too.
+  fileprivate var allowingNull: JSONValue {
+    guard case .object(var members) = self else { return self }
+    for place in members.indices where members[place].name == "enum" {
+      if case .list(let cases) = members[place].value {
+        members[place].value = .list(cases + [.null])
+      }
+    }
+    return .object(members + [Member("nullable", .flag(true))])
+  }
 }
