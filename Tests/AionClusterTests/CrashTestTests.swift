@@ -30,10 +30,36 @@ struct CrashTestTests {
     #expect(again.description == first.description)
   }
 
-  @Test("One batch passes in three runs: it is lost, kept, and acknowledged")
+  @Test("One batch passes in four runs: without a fault, and then lost, kept, and acknowledged")
   func oneBatch() async throws {
     let batch = CommandBatch([.raiseFeatureLevel(to: .newest)] + commands)
-    #expect(try await run(CrashTest(), [batch]) == 3)
+    #expect(try await run(CrashTest(), [batch]) == 4)
+  }
+
+  @Test("A check that fails without a fault does not blame the power", arguments: [nil, 0])
+  func withoutFault(only: Int?) async throws {
+    let failure = try await #require(throws: CrashTestFailure.self) {
+      try await run(CrashTest(only: only), [CommandBatch(commands[0])])
+    }
+    #expect(failure.cause is HalfDone)
+    #expect(failure.point.number == 0)
+    #expect(failure.point.hasProgramReturned)
+    #expect(failure.description.hasPrefix("the check failed without any fault"))
+    #expect(!failure.description.contains("power"))
+  }
+
+  @Test("The run without a fault has the recovery before its check")
+  func recoveryWithoutFault() async throws {
+    var steps: [String] = []
+    let runs = try await CrashTest(only: 0).run { _ in
+      steps.append("program")
+    } recover: { _ in
+      steps.append("recovery")
+    } check: { _, _ in
+      steps.append("check")
+    }
+    #expect(runs == 1)
+    #expect(steps == ["program", "recovery", "check"])
   }
 
   @Test("The runs that it skips show a program nothing else")

@@ -6,7 +6,7 @@ public import AionModel
 /// One fault of a `CrashTest`. For a loss of power it has the operation that is interrupted, and
 /// what the disk keeps.
 public struct CrashPoint: Sendable, CustomStringConvertible {
-  /// Counts from 1, with gaps. `CrashTest(only:)` takes it.
+  /// Counts from 1, with gaps; zero for the run without a fault. `CrashTest(only:)` takes it.
   public let number: Int
   /// The last log entry that was applied before the crash; zero for a crash during the opening.
   public internal(set) var acknowledged = LogIndex.zero
@@ -32,6 +32,16 @@ public struct CrashPoint: Sendable, CustomStringConvertible {
     self.number = number
     operationsBefore = (number - 1) / Self.survivalCount
     survival = survivals[(number - 1) % Self.survivalCount]
+  }
+
+  /// The first run of a test.
+  static let withoutFault = CrashPoint()
+
+  private init() {
+    number = 0
+    operationsBefore = 0
+    survival = .everything
+    survivedFault = "the program ran without a fault"
   }
 
   /// The same kind of crash at a later operation.
@@ -82,6 +92,10 @@ public struct CrashTestFailure: DescribedError {
   public let cause: any Error
 
   public var description: String {
-    "the check failed at \(point). Repeat it with CrashTest(only: \(point.number)). \(cause)"
+    let finding =
+      point.number == CrashPoint.withoutFault.number
+      ? "the check failed without any fault, so the program or the check is wrong"
+      : "the check failed at \(point)"
+    return "\(finding). Repeat it with CrashTest(only: \(point.number)). \(cause)"
   }
 }

@@ -5,9 +5,10 @@ import AionNode
 
 /// Tests that a program leaves a usable catalog wherever the power fails.
 ///
-/// It runs the program against a real `DurableControlPlane` on a simulated disk, once for each
-/// crash point. Each run cuts the power at the next sync, and each entry has a sync of its own,
-/// also if several tasks write at once. It then opens what is left, and calls the check.
+/// It runs the program against a real `DurableControlPlane` on a simulated disk: first without a
+/// fault, and then once for each crash point. Each of those runs cuts the power at the next sync,
+/// and each entry has a sync of its own, also if several tasks write at once. After each run it
+/// opens what is left, and calls the check.
 ///
 ///     try await CrashTest().run { plane in
 ///       try await createTenant("acme", on: plane)
@@ -43,7 +44,8 @@ public struct CrashTest: Sendable {
   /// How long the power stays off. Otherwise the clock of a test stands still, unless the program
   /// calls `advanceTime(by:)`.
   public var downtime = Duration.zero
-  /// The number of the only crash point to try, to repeat a failure; nil for all.
+  /// The number of the only crash point to try, to repeat a failure; nil for all. Zero is the run
+  /// without a fault.
   public var only: Int?
   /// Whether to cut at every operation, from the opening to the close. That tests the log, and
   /// shows a program nothing new.
@@ -71,7 +73,7 @@ public struct CrashTest: Sendable {
   ///   - program: After the power has failed, its writes throw `storageFailed`. It must end then.
   ///   - check: Gets the reopened control plane, and throws if the state is wrong. It may write, to
   ///     run the program's own recovery.
-  /// - Returns: The number of crash points that were tried.
+  /// - Returns: The number of runs.
   /// - Throws: `CrashTestFailure` for the first crash point whose check throws. An error of
   ///   `prepare`, or of the program without a fault, is thrown as it is.
   @discardableResult
@@ -81,7 +83,7 @@ public struct CrashTest: Sendable {
     check: nonisolated(nonsending) (DurableControlPlane, CrashPoint) async throws -> Void
   ) async throws -> Int {
     let start = try await machine(preparedBy: prepare)
-    var count = 0
+    var count = try await tryWithoutFault(from: start, in: program, check: check)
     var next = firstLossOfPower
     while let planned = next {
       let machine = start.copy()
@@ -115,7 +117,10 @@ public struct CrashTest: Sendable {
     check: nonisolated(nonsending) (DurableControlPlane, CrashPoint) async throws -> Void
   ) async throws -> Int {
     let start = try await machine(preparedBy: prepare)
-    var count = 0
+    var count = try await tryWithoutFault(from: start, in: program) { plane, point in
+      try await recover(plane)
+      try await check(plane, point)
+    }
     var next = firstLossOfPower
     var inRecovery = CrashPoint(1)
     // The program runs each time, because it may also change things outside the control plane.
@@ -144,7 +149,9 @@ public struct CrashTest: Sendable {
   }
 
   private var firstLossOfPower: CrashPoint? {
-    InjectedFault(number: only ?? 1) == nil ? CrashPoint(only ?? 1) : nil
+    let number = only ?? 1
+    guard number != CrashPoint.withoutFault.number else { return nil }
+    return InjectedFault(number: number) == nil ? CrashPoint(number) : nil
   }
 
   private var isExact: Bool { isExhaustive || only != nil }
@@ -159,10 +166,31 @@ public struct CrashTest: Sendable {
   ) async throws
     -> TestMachine
   {
-    guard only ?? 1 >= 1 else { throw Refusals.invalidArgument("crash points count from 1") }
+    guard only ?? 0 >= 0 else { throw Refusals.invalidArgument("crash points count from 0") }
     let machine = TestMachine()
     if let prepare { try await open(machine).closing(after: prepare) }
     return machine
+  }
+
+  /// A check that fails here would also fail at some crash point, and send its reader in search of
+  /// a fault that has nothing to do with it.
+  ///
+  /// - Returns: The number of runs.
+  nonisolated(nonsending) private func tryWithoutFault(
+    from start: TestMachine, in program: Program, check: Check
+  ) async throws -> Int {
+    var point = CrashPoint.withoutFault
+    guard only == nil || only == point.number else { return 0 }
+    try Task.checkCancellation()
+    let machine = start.copy()
+    let plane = try await open(machine)
+    try await plane.closing(after: program)
+    point.acknowledged = plane.snapshot().applied
+    point.hasProgramReturned = true
+    // A check may count on the downtime, as one for expired keys does.
+    machine.clock.advance(by: downtime)
+    try await examine(machine, after: point, by: check)
+    return 1
   }
 
   /// - Parameter isExact: If not, the crash waits for the end of the opening, and for a sync.
@@ -255,7 +283,7 @@ extension CrashTest {
     var point = planned
     point.acknowledged = plane.snapshot().applied
     point.hasProgramReturned = failure == nil
-    point.survivedFault = fault.words ?? "the program ran without a fault"
+    point.survivedFault = fault.words ?? CrashPoint.withoutFault.circumstances
     guard let failure else { return point }
     guard fault.words != nil, !Task.isCancelled else { throw failure }
     guard fault.kind != .repeatedClosure else {
