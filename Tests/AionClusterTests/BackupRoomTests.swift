@@ -35,6 +35,20 @@ struct BackupRoomTests: BackupScene {
     #expect(try times() == (5 - kept..<5).map { hour($0) })
   }
 
+  @Test("The history gives way before a backup is skipped, or deleted early")
+  func historyFirst() async throws {
+    var keeper = keeper(keep: 48)
+    keeper.removeHistory = {
+      give(1_100)
+      return true
+    }
+    for number in 0..<4 {
+      give(4)
+      #expect(await keeper.round(at: hour(number)) == nil)
+    }
+    #expect(try times() == (0..<4).map { hour($0) })
+  }
+
   @Test("A backup that would take the room of a snapshot is skipped, and the newest stays")
   func skipping() async throws {
     var keeper = keeper(keep: 48)

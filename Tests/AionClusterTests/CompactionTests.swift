@@ -35,13 +35,13 @@ struct CompactionTests {
     ], [false, true])
   func heals(file: String, isReopened: Bool) async throws {
     let folder = try DataFolder()
-    var plane = try await folder.open(.small)
+    var plane = try await folder.open()
     for number in 0..<8 { try await plane.upsertRole(ClusterRoleDescriptor(name: "r\(number)")) }
     if !file.hasPrefix("log") { try await plane.compact() }
     if isReopened { await plane.close() }
     try folder.flip(file, at: file.hasPrefix("log") ? 500 : 30)
     #expect(try !DirectoryReader(at: folder.path).verify().isIntact)
-    if isReopened { plane = try await folder.open(.small) }
+    if isReopened { plane = try await folder.open() }
     try await plane.compact()
     #expect(try DirectoryReader(at: folder.path).verify().findings == [])
     await plane.close()
@@ -50,10 +50,12 @@ struct CompactionTests {
 
   @Test(
     "One compact() frees what was deleted, or says why not",
-    arguments: ["no old files", "history", "no second copy"])
+    arguments: ["no old files", "of history", "recent history", "no second copy"])
   func frees(reason: String) async throws {
     var configuration = DurableConfiguration()
-    if reason == "history" { configuration.historySize = .mebibytes(64) }
+    if reason != "recent history" {
+      configuration.historySize = reason == "of history" ? .mebibytes(64) : .zero
+    }
     if reason == "no second copy" { configuration.spareLimit = .zero }
     let disk = InMemoryDisk()
     disk.faults.capacity = .mebibytes(1_024)
@@ -68,6 +70,31 @@ struct CompactionTests {
     #expect((used < .kibibytes(64)) == (reason == "no old files"), "\(used)")
     await plane.close()
     #expect(await plane.events().contains { $0.fields["kept"]?.contains(reason) == true })
+  }
+
+  @Test(
+    "By default the first state can be replayed after many snapshots", arguments: [false, true])
+  func keepsHistory(isTurnedOff: Bool) async throws {
+    let folder = try DataFolder()
+    var configuration = DurableConfiguration(preallocation: .zero)
+    if isTurnedOff { configuration.historySize = .zero }
+    let plane = try await folder.open(configuration)
+    let first = try await plane.propose(.upsertRole(ClusterRoleDescriptor(name: "first"))).index
+    for number in 0..<4 {
+      try await plane.upsertRole(ClusterRoleDescriptor(name: "role-\(number)"))
+      try await plane.compact()
+    }
+    await plane.close()
+    let state = try? DirectoryReader(at: folder.path).state(at: first)
+    #expect(state?.roles().count == (isTurnedOff ? nil : 1))
+  }
+
+  @Test("A set size of the history keeps its time of 30 days")
+  func historyTime() {
+    var configuration = DurableConfiguration()
+    #expect(configuration.historyTime == .seconds(86_400))
+    configuration.historySize = .gibibytes(1)
+    #expect(configuration.historyTime == .seconds(30 * 86_400))
   }
 
   @Test("A second compact() without writes between writes no new snapshot")

@@ -39,9 +39,11 @@ struct DataFolder: Sendable {
 }
 
 extension DurableConfiguration {
-  /// The files are so small that a test has rotations.
+  /// The files are so small that a test has rotations, and no history keeps them.
   static var small: DurableConfiguration {
-    DurableConfiguration(
+    var configuration = DurableConfiguration(
       keptEntries: 10, segmentSize: .kibibytes(16), preallocation: .kibibytes(4))
+    configuration.historySize = .zero
+    return configuration
   }
 }

@@ -14,6 +14,7 @@ struct DirectoryReaderTests {
     folder = try DataFolder()
     var configuration = DurableConfiguration(segmentSize: ByteCount(300), preallocation: .zero)
     configuration.maximumFeatureLevel = .first
+    configuration.historySize = .zero
     plane = try await folder.open(configuration)
     _ = try await plane.createDatabase(.init(name: "a", owner: "anna"))
     first = plane.snapshot()

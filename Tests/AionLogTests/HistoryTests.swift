@@ -16,13 +16,15 @@ struct HistoryTests {
   /// Writes entries a second apart, a snapshot after each tenth, and removes what may go, as a
   /// member does.
   private func run(
-    on disk: InMemoryDisk, _ limits: LogLimits, entries: ClosedRange<UInt64> = 1...60
+    on disk: InMemoryDisk, _ limits: LogLimits, entries: ClosedRange<UInt64> = 1...60,
+    room: ByteCount? = nil
   ) throws {
     let (log, _) = try LogWorld.open(disk.root, limits: limits)
     for index in entries {
       var entry = LogWorld.entry(index, size: 80)
       entry.proposedAt = WallTime(nanosecondsSince1970: Int64(index) * 1_000_000_000)
       try log.write([entry], hardState: HardState(term: 1, commit: LogIndex(index)))
+      log.historyAllowance = room.map { HistoryAllowance(now: entry.proposedAt, size: $0) }
       guard index % 10 == 0 else { continue }
       let before = log.snapshotIndex
       let metadata = SnapshotMetadata(
@@ -53,7 +55,7 @@ struct HistoryTests {
     disk.paths.reduce(0) { $0 + (disk.contents(of: $1)?.count ?? 0) }
   }
 
-  @Test("Nothing by default; with room for it, all there ever was")
+  @Test("Nothing without a size; with room for it, all there ever was")
   func bounds() throws {
     let plain = InMemoryDisk()
     try run(on: plain, Self.limits(size: .zero))
@@ -98,5 +100,70 @@ struct HistoryTests {
     try run(on: disk, limits, entries: 61...69)
     #expect(try oldest(disk).snapshot == 50)
     #expect(try LogWorld.open(disk.root).recovered.entries.last?.index == 69)
+  }
+}
+
+// MARK: By time
+
+extension HistoryTests {
+  private static func recent(seconds: Int) -> LogLimits {
+    var limits = limits(size: .zero)
+    limits.recentHistory = .seconds(seconds)
+    return limits
+  }
+
+  private func trim(_ log: Log<InMemoryLogDirectory>, atSecond second: Int64, room: ByteCount) {
+    let now = WallTime(nanosecondsSince1970: second * 1_000_000_000)
+    log.historyAllowance = HistoryAllowance(now: now, size: room)
+    log.trimHistory()
+  }
+
+  @Test(
+    "A recent history begins at the newest snapshot that is older than its time",
+    arguments: [(5, 50), (15, 40), (30, 30), (35, 20), (3_600, 10)] as [(Int, UInt64)])
+  func base(seconds: Int, expected: UInt64) throws {
+    let disk = InMemoryDisk()
+    try run(on: disk, Self.recent(seconds: seconds), room: .mebibytes(1))
+    let (snapshot, entry) = try oldest(disk)
+    #expect(snapshot == LogIndex(expected))
+    #expect(entry <= snapshot.next)
+  }
+
+  @Test("It goes once it has outlived its time, also without a new snapshot")
+  func outlived() throws {
+    let disk = InMemoryDisk()
+    let limits = Self.recent(seconds: 100)
+    try run(on: disk, limits, room: .mebibytes(1))
+    let (log, _) = try LogWorld.open(disk.root, limits: limits)
+    for (second, expected) in [(60, 10), (129, 20), (130, 30), (9_000, 50)] as [(Int64, UInt64)] {
+      trim(log, atSecond: second, room: .mebibytes(1))
+      let (snapshot, entry) = try oldest(disk)
+      #expect(snapshot == LogIndex(expected))
+      #expect(entry <= snapshot.next)
+    }
+  }
+
+  @Test("It goes when its room shrinks, and leaves the fallback")
+  func shrunk() throws {
+    let disk = InMemoryDisk()
+    let limits = Self.recent(seconds: 100)
+    try run(on: disk, limits, room: .mebibytes(1))
+    let (log, _) = try LogWorld.open(disk.root, limits: limits)
+    trim(log, atSecond: 60, room: .mebibytes(1))
+    #expect(try oldest(disk).entry == 1)
+    trim(log, atSecond: 60, room: .zero)
+    let (snapshot, entry) = try oldest(disk)
+    #expect(snapshot == 50)
+    #expect(entry <= 51)
+  }
+
+  @Test("It goes before a write is refused")
+  func recentOnFullDisk() throws {
+    let disk = InMemoryDisk()
+    let limits = Self.recent(seconds: 100)
+    try run(on: disk, limits, room: .mebibytes(1))
+    disk.faults.capacity = ByteCount(size(disk) + 600)
+    try run(on: disk, limits, entries: 61...69, room: .mebibytes(1))
+    #expect(try oldest(disk).snapshot == 50)
   }
 }

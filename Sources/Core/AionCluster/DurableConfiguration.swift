@@ -25,11 +25,23 @@ public struct DurableConfiguration: Hashable, Sendable {
   /// Whether an empty directory begins a new control plane although the folder of `backups` has a
   /// backup with data. Otherwise it is refused: its disk is probably lost, or not mounted.
   public var mayBeginBesideBackups = false
-  /// The size of old log that is kept for `aionlog history`. It is deleted first when the disk is
-  /// full.
-  public var historySize = ByteCount.zero
-  /// The age at which that old log is deleted.
-  public var historyTime = Duration.seconds(30 * 86_400)
+  /// The size of old log that is kept for `aionlog history`; zero keeps none. It is deleted first
+  /// when the disk is full.
+  ///
+  /// Until you set it, it reads as zero, and the history is kept by time: the changes of the last
+  /// `historyTime` stay, as far as they fit into a tenth of the free disk space.
+  public var historySize: ByteCount {
+    get { chosenHistorySize ?? .zero }
+    set { chosenHistorySize = newValue }
+  }
+  /// How far back the history reaches: a day by default. With a `historySize`, it is the age at
+  /// which old log is deleted, and 30 days by default.
+  public var historyTime: Duration {
+    get { chosenHistoryTime ?? .seconds((chosenHistorySize == nil ? 1 : 30) * 86_400) }
+    set { chosenHistoryTime = newValue }
+  }
+  package var chosenHistorySize: ByteCount?
+  package var chosenHistoryTime: Duration?
   /// The size of the catalog below which a lone member keeps a spare snapshot, so that a corrupt
   /// file costs no write. The metadata counts, and 64 bytes for each record, such as a shard. The
   /// default holds the whole default room for metadata, and ten million shards. Zero turns the

@@ -90,8 +90,10 @@ struct RoundsCommand: AsyncParsableCommand {
 extension DurableConfiguration {
   /// Files so small that the rounds also hit new segments, snapshots and deletions.
   static var smallFiles: DurableConfiguration {
-    DurableConfiguration(
+    var configuration = DurableConfiguration(
       snapshotAfter: .mebibytes(1), keptEntries: 200, segmentSize: .kibibytes(512),
       preallocation: .kibibytes(128))
+    configuration.historySize = .zero
+    return configuration
   }
 }

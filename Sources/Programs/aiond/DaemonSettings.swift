@@ -163,15 +163,18 @@ extension DaemonSettings {
           further is sent the snapshot.
           """),
       SettingRow(
-        "log.history", \.storage.historySize, .byteCount(.zero ... .gibibytes(1_024)),
+        "log.history", \.storage.chosenHistorySize,
+        .optional(.byteCount(.zero ... .gibibytes(1_024))),
+        standardInWords: "a tenth of the free disk space",
         help: """
           How much disk older snapshots and log entries may take, for `aionlog history`; 0 keeps \
           none.
           """),
       SettingRow(
-        "log.history_time", \.storage.historyTime,
-        .duration(.seconds(60) ... .seconds(10 * 366 * 86_400)),
-        help: "How far back that history goes at most."),
+        "log.history_time", \.storage.chosenHistoryTime,
+        .optional(.duration(.seconds(60) ... .seconds(10 * 366 * 86_400))),
+        standardInWords: "24h, or 720h if log.history is set",
+        help: "How far back that history goes, if it has the room."),
       SettingRow(backupFolder),
       SettingRow(backupInterval),
       SettingRow(backupsKept),

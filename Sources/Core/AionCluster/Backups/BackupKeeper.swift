@@ -46,6 +46,8 @@ package struct BackupKeeper: Sendable {
   package var timeout: Duration
   /// The most that the log takes, without its snapshots.
   package var logSize = ByteCount.zero
+  /// Deletes the history that gives way to backups, and returns whether there was any.
+  package var removeHistory: @Sendable () async -> Bool = { false }
   private var finishedPeriod: Int64?
   private var waits = 0
   private var retryPause = Duration.zero
@@ -105,7 +107,9 @@ package struct BackupKeeper: Sendable {
       if !isSaved, presentFile(among: listed, of: source, at: now) == nil {
         // A lower `keep` frees a full folder. If its newest file is corrupt, the new one stands in.
         try? await rotate(listed, of: source)
-        let room = try await room(with: listed)
+        let room = try await room(with: listed) {
+          $0.isTooSmall(forStateOf: source.backup.snapshot.estimatedSize)
+        }
         try requireRoom(room, for: source)
         do throws(ClusterError) { new = try await add(source, at: now) } catch {
           throw explaining(error, by: room, for: source)
@@ -222,11 +226,14 @@ package struct BackupKeeper: Sendable {
     let surplus = schedule.surplus(among: counted).filter(record.own.contains)
     try await remove(surplus, before: newest)
     let older = counted.filter { record.own.contains($0) && $0 != newest }
-    guard !older.isEmpty, let room = try await room(with: older) else { return }
+    guard !older.isEmpty else { return }
     let state = source.backup.snapshot
-    let early = room.surplus(
-      among: older, forStateOf: state.estimatedSize,
-      logNeed: ByteCount(RoomCheck.snapshotsOnDisk * state.metadataRoom.bytes) + logSize)
+    let logNeed = ByteCount(RoomCheck.snapshotsOnDisk * state.metadataRoom.bytes) + logSize
+    func excess(in room: BackupRoom) -> [BackupFile] {
+      room.surplus(among: older, forStateOf: state.estimatedSize, logNeed: logNeed)
+    }
+    let room = try await room(with: older) { !excess(in: $0).isEmpty }
+    let early = room.map(excess) ?? []
     try await remove(early, before: newest)
     if !early.isEmpty { report(.gaveWay(early)) }
   }
@@ -242,8 +249,13 @@ package struct BackupKeeper: Sendable {
     record.own.subtract(files)
   }
 
-  private func room(with files: [BackupFile]) async throws(ClusterError) -> BackupRoom? {
-    try await useFolder { store throws(ClusterError) in try store.room(with: files) }
+  /// The room in the folder. If it is short, the history gives way first.
+  private func room(
+    with files: [BackupFile], isShort: (BackupRoom) -> Bool
+  ) async throws(ClusterError) -> BackupRoom? {
+    let room = try await useFolder { store throws(ClusterError) in try store.room(with: files) }
+    guard let room, isShort(room), await removeHistory() else { return room }
+    return try await useFolder { store throws(ClusterError) in try store.room(with: files) }
   }
 
   private func requireRoom(_ room: BackupRoom?, for source: Source) throws(ClusterError) {

@@ -40,6 +40,7 @@ extension OpenMember {
     // The log reaches back to the snapshot before the newest.
     keeper.logSize = [storage.snapshotAfter, storage.snapshotAfter, storage.historySize]
       .reduce(.zero) { $0 + min($1, ByteCount(.max / 8)) }
+    keeper.removeHistory = { [queue] in (try? await queue.ask { .removeHistory($0) }) == true }
     return Task.detached { [keeper] in
       var keeper = keeper
       await keeper.run { if !storage.mustExist { folder.makeIfMissing() } }

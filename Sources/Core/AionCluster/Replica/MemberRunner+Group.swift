@@ -44,7 +44,8 @@ extension MemberRunner {
       }
     case .remove(let replica, let waiter): remove(PendingRemoval(replica: replica, caller: waiter))
     case .leave: startLeaving()
-    case .compact, .filesReviewed, .snapshotEnded, .spareEnded, .segmentPrepared, .checkFiles,
+    case .compact, .removeHistory, .filesReviewed, .snapshotEnded, .spareEnded, .segmentPrepared,
+      .checkFiles,
       .skip, .useDirectory, .run:
       break
     }

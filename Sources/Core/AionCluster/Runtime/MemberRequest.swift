@@ -8,6 +8,8 @@ import AionRaft
 enum MemberRequest: Sendable {
   /// Write a snapshot and delete old log files.
   case compact(Waiter<Compacted>)
+  /// Delete the recent history, because a backup needs its room. Answer whether there was any.
+  case removeHistory(Waiter<Bool>)
   /// A background thread has read the files that a compaction would keep.
   case filesReviewed(ReviewedFiles)
   /// A background thread has written a snapshot, or failed to.

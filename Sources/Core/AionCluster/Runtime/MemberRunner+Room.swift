@@ -9,6 +9,9 @@ extension MemberRunner {
   /// For the segment that begins with a snapshot.
   static let segmentRoom = ByteCount.mebibytes(2)
 
+  /// A recent history takes at most one part in so many of the free space.
+  private static let historyShare = 10
+
   /// The room for one snapshot, with that segment.
   var snapshotRoom: ByteCount {
     max(member.catalog.snapshot.estimatedSize, member.snapshotFileSize) + Self.segmentRoom
@@ -16,10 +19,10 @@ extension MemberRunner {
 
   /// Fits the next snapshot to the free space, and makes room if there is too little for it.
   mutating func keepRoom() {
-    guard member.fault == nil, !member.isWritingSnapshot, let free = directory.freeSpace else {
-      return
-    }
+    guard member.fault == nil, let free = directory.freeSpace else { return }
     let needed = snapshotRoom
+    limitHistory(toShareOf: free - min(free, needed + needed))
+    guard !member.isWritingSnapshot else { return }
     let isWorthwhile = member.compactableSize >= needed
     // A quota does not show in the free space.
     guard free >= needed, !member.isDiskFull, !hasSnapshotLackedRoom else {
@@ -34,6 +37,24 @@ extension MemberRunner {
       for: member.snapshotFileSize, of: member.catalog.snapshot)
     member.postponeSnapshot(until: min(wanted, ByteCount(room.bytes / 3)))
     if isWorthwhile { reserve.hold(needed) } else { reserve.release() }
+  }
+
+  /// - Parameter free: Without the room for the next snapshot and the spare one, so that the
+  ///   history is gone before either lacks room.
+  private func limitHistory(toShareOf free: ByteCount) {
+    let size = ByteCount(free.bytes / Self.historyShare)
+    member.limitHistory(to: HistoryAllowance(now: .now, size: size))
+  }
+
+  /// - Returns: Whether there was any.
+  mutating func removeHistoryForBackup() -> Bool {
+    guard member.removeRecentHistory() else { return false }
+    measureDisk()
+    post(
+      PlaneEvent(
+        .warning, "the history was deleted, to leave the backups their room on its disk",
+        ["directory": path]))
+    return true
   }
 
   /// Gives up what the state does not need. Another snapshot is tried only if that gained room.

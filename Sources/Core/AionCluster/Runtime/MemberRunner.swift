@@ -174,6 +174,7 @@ struct MemberRunner: ~Copyable {
   private mutating func handle(_ request: MemberRequest) {
     switch request {
     case .compact(let waiter): nextCompaction.append(waiter)
+    case .removeHistory(let waiter): waiter.resume(.success(removeHistoryForBackup()))
     case .filesReviewed(let reviewed): finishCompaction(after: reviewed)
     case .snapshotEnded(let outcome): finishSnapshot(outcome)
     case .segmentPrepared(let segment):

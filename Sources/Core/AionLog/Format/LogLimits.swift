@@ -23,6 +23,9 @@ package struct LogLimits: Hashable, Sendable {
   package var historySize = ByteCount.zero
   /// The maximum age of a snapshot in the history.
   package var historyTime = Duration.seconds(30 * 86_400)
+  /// In place of those two: the time within which every change can be replayed, as far as the
+  /// `HistoryAllowance` has room.
+  package var recentHistory: Duration?
   /// The number of recoveries whose damaged files are kept.
   package var keptRecoveries = 3
 

@@ -12,7 +12,7 @@ package struct FileReview<Directory: LogDirectory>: Sendable {
 
   package func run() -> ReviewedFiles {
     let older = ((try? snapshots.indexes()) ?? []).filter { $0 < index }
-    // A history stays in any case, and can be long.
+    // A history of a set size stays in any case, and can be long.
     let isOlderPartDamaged =
       snapshots.limits.historySize == .zero && (older.contains(where: isDamaged) || isLogDamaged)
     return ReviewedFiles(

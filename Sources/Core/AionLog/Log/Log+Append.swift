@@ -19,7 +19,7 @@ extension Log {
   package func append(hardState: HardState? = nil, entries: [Entry] = []) throws(LogFault) {
     do throws(LogFault) { try write(hardState: hardState, entries: entries) } catch {
       // A full disk has changed nothing. Remove the old segments and snapshots that are kept only
-      // for people (`LogLimits.historySize`), and try again.
+      // for people (`LogHistory`), and try again.
       guard case .diskFull = error, removeHistory() else { throw error }
       try write(hardState: hardState, entries: entries)
     }

@@ -5,6 +5,7 @@ import AionRaft
 package struct KeptFiles: Sendable, CustomStringConvertible {
   enum Reason: String {
     case history = "of history, as its setting says"
+    case recentHistory = "of recent history, which gives way when the disk needs the room"
     case smallFallback = "of older files, in case the snapshot gets damaged"
     case onlyFallback = "of older files, because the snapshot has no second copy"
     case inUse = "of older files, because a snapshot is being sent"
@@ -23,7 +24,8 @@ extension Log {
     FileReview(root: root, snapshots: snapshots, spare: spare, index: snapshotIndex)
   }
 
-  /// Deletes the fallback if it is damaged, or if it is large and the state has another copy.
+  /// Deletes the fallback if it is damaged, or if it is large, is no history, and the state has
+  /// another copy.
   ///
   /// - Parameters:
   ///   - reviewed: Its snapshot must be intact.
@@ -55,8 +57,18 @@ extension Log {
   ) -> KeptFiles.Reason? {
     guard limits.historySize == .zero else { return .history }
     guard !reviewed.isFallbackDamaged else { return nil }
+    if isRecentHistory(fallback) { return .recentHistory }
     guard reviewed.hasSpare || hasPeers else { return .onlyFallback }
     // An older snapshot of a like state is worth its room.
     return fallback.size < snapshotSize + Self.smallestGain ? .smallFallback : nil
+  }
+
+  /// Whether recent changes can be replayed only with these files, and the allowance has room.
+  private func isRecentHistory(_ fallback: Fallback) -> Bool {
+    guard limits.recentHistory != nil, let allowance = historyAllowance,
+      let time = try? snapshots.read(at: snapshotIndex).description.createdAt,
+      !isBeforeRecentHistory(time)
+    else { return false }
+    return fallback.size <= allowance.size || LogHistory(of: self).size > .zero
   }
 }

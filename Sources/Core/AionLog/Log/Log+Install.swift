@@ -55,7 +55,7 @@ extension Log {
   ///
   /// - Parameter before: The newest snapshot before the installed one.
   package func removeSuperseded(after before: LogIndex) throws(LogFault) {
-    guard limits.historySize > .zero else { return try removeSuperseded() }
+    guard keepsHistory else { return try removeSuperseded() }
     guard superseded == nil else { return }
     let history = LogHistory(of: self).snapshots
     try snapshots.removeOlder(than: snapshotIndex, damaged: damagedSnapshots, keeping: history)

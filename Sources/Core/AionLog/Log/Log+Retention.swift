@@ -20,7 +20,7 @@ extension Log {
   ///
   /// Entries after the newest intact snapshot are always kept. To be able to fall back to an older
   /// snapshot, pass the index after the end of that one. The remaining segments repeat the hard
-  /// state durably, so it is not lost. The history is kept too (`LogLimits.historySize`).
+  /// state durably, so it is not lost. The history is kept too (`LogHistory`).
   ///
   /// - Returns: the names of the removed segments.
   @discardableResult
@@ -33,19 +33,47 @@ extension Log {
       unneeded.prefix { segment in history.map { segment.last.index <= $0 } ?? true })
   }
 
+  /// Removes the part of a recent history that has outlived its time, or no longer fits its
+  /// allowance. It touches no file while nothing is due, so it can be called often.
+  ///
+  /// - Parameter pinned: As for `noteSnapshot`.
+  package func trimHistory(keeping pinned: [LogIndex] = []) {
+    guard limits.recentHistory != nil, let allowance = historyAllowance else { return }
+    if let known = trimmedHistory, known.newest == snapshotIndex, known.size <= allowance.size,
+      known.nextStartTime.map(isBeforeRecentHistory) != true
+    {
+      return
+    }
+    guard isSound, superseded == nil else { return }
+    let history = LogHistory(of: self)
+    // After a failure, the next snapshot tries again.
+    _ = try? removeFiles(before: history.start ?? history.end, keeping: history.snapshots + pinned)
+    trimmedHistory = history
+  }
+
   /// Removes the history to make room on the disk.
   ///
+  /// - Parameter pinned: As for `noteSnapshot`.
   /// - Returns: Whether there was any.
-  func removeHistory() -> Bool {
+  package func removeHistory(keeping pinned: [LogIndex] = []) -> Bool {
     let history = LogHistory(of: self)
-    guard history.start != nil else { return false }
-    do throws(LogFault) {
-      try snapshots.removeOlder(than: snapshotIndex, damaged: damagedSnapshots)
-      return try !remove(removableSegments.prefix { $0.last.index <= history.end }).isEmpty
-        || !history.snapshots.isEmpty
-    } catch {
-      return false
+    // A recent history may have files beyond its allowance, which has just shrunk.
+    guard history.start != nil || limits.recentHistory != nil else { return false }
+    return (try? removeFiles(before: history.end, keeping: pinned)) == true
+  }
+
+  /// Removes what a replay from the snapshot at `start` does not need.
+  ///
+  /// - Returns: Whether there was any.
+  private func removeFiles(
+    before start: LogIndex, keeping kept: [LogIndex]
+  ) throws(LogFault) -> Bool {
+    guard start > .zero else { return false }
+    let hasSnapshots = try snapshots.indexes().contains { $0 < start && !kept.contains($0) }
+    if hasSnapshots {
+      try snapshots.removeOlder(than: snapshotIndex, damaged: damagedSnapshots, keeping: kept)
     }
+    return try !remove(removableSegments.prefix { $0.last.index <= start }).isEmpty || hasSnapshots
   }
 
   /// Without a current segment, the next segment continues the newest closed one.

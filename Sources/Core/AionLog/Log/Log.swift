@@ -78,6 +78,11 @@ package final class Log<Directory: LogDirectory> {
   package var isAlwaysMarked = false
   /// The segment that was found replaced before a write, and written again; until it is reported.
   var reclaimedSegment: SegmentNumber?
+  /// Without one, `LogLimits.recentHistory` keeps nothing.
+  package var historyAllowance: HistoryAllowance?
+  var historyFiles = HistoryFiles()
+  /// What the last `trimHistory` has left.
+  var trimmedHistory: LogHistory?
 
   init(
     _ directory: Directory, _ lock: Directory.Lock, _ identity: LogIdentity, _ limits: LogLimits,

@@ -33,6 +33,24 @@ extension Node {
   /// Takes the next snapshot only after this many bytes, unless entries pile up in memory.
   package mutating func postponeSnapshot(until size: ByteCount) { postponedSnapshotAfter = size }
 
+  /// Sets the limits of a recent history, and removes what is beyond them.
+  package func limitHistory(to allowance: HistoryAllowance) {
+    log.historyAllowance = allowance
+    // The snapshot before a replacement may be damaged, so an older one is the fallback.
+    guard fault == nil, replacementSnapshot != snapshotIndex else { return }
+    log.trimHistory(keeping: pinnedSnapshots)
+  }
+
+  /// Removes a recent history. One of a set size stays.
+  ///
+  /// - Returns: Whether there was any.
+  package func removeRecentHistory() -> Bool {
+    guard options.log.recentHistory != nil, fault == nil, log.isSound, !log.isStartingOver else {
+      return false
+    }
+    return log.removeHistory(keeping: pinnedSnapshots)
+  }
+
   /// As `Log.removeOldFiles`.
   package func removeOldFiles() -> Bool { pinnedSnapshots.isEmpty && log.removeOldFiles() }
 
