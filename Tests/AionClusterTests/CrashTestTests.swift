@@ -30,6 +30,30 @@ struct CrashTestTests {
     #expect(again.description == first.description)
   }
 
+  @Test("A failure names the last entry, also one that was never acknowledged")
+  func lastEntry() async throws {
+    let failure = try await #require(throws: CrashTestFailure.self) {
+      try await run(CrashTest(), commands.map { CommandBatch($0) })
+    }
+    // The first two entries are those of the opening and of the feature level.
+    #expect(failure.point.acknowledged == 2)
+    #expect(failure.description.contains("The last entry was 3: \(commands[0]). Repeat it"))
+  }
+
+  @Test("An entry that the disk has lost is not the last one, nor is a write of the check")
+  func lostEntry() async throws {
+    let failure = try await #require(throws: CrashTestFailure.self) {
+      try await CrashTest().run { plane in
+        for command in commands { try await plane.propose(CommandBatch(command)) }
+      } check: { plane, point in
+        try await plane.putMetadata([1], value: [])
+        if point.acknowledged == 3 { throw HalfDone() }
+      }
+    }
+    #expect(failure.description.contains("the disk kept no unsynced write"))
+    #expect(failure.description.contains("The last entry was 3: \(commands[0]). Repeat it"))
+  }
+
   @Test("One batch passes in four runs: without a fault, and then lost, kept, and acknowledged")
   func oneBatch() async throws {
     let batch = CommandBatch([.raiseFeatureLevel(to: .newest)] + commands)

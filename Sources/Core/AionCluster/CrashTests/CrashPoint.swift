@@ -20,6 +20,8 @@ public struct CrashPoint: Sendable, CustomStringConvertible {
   var cutInRecovery: String?
   /// One of `CrashTest.Faults` in words, in place of a loss of power.
   var survivedFault: String?
+  /// That of the program, or of its recovery if the power has failed there, too.
+  var lastEntry = LastEntry()
 
   let operationsBefore: Int
   let survival: InMemoryDisk.Survival
@@ -91,11 +93,20 @@ public struct CrashTestFailure: DescribedError {
   /// The error of the check, of the recovery, or of a program whose closure was only run again.
   public let cause: any Error
 
+  /// - Parameter reopened: The control plane that was opened after the fault, and is closed again.
+  init(point: CrashPoint, cause: any Error, seenIn reopened: DurableControlPlane? = nil) {
+    var point = point
+    if let reopened { point.lastEntry.noteSurvivor(in: reopened) }
+    self.point = point
+    self.cause = cause
+  }
+
   public var description: String {
     let finding =
       point.number == CrashPoint.withoutFault.number
       ? "the check failed without any fault, so the program or the check is wrong"
       : "the check failed at \(point)"
-    return "\(finding). Repeat it with CrashTest(only: \(point.number)). \(cause)"
+    let entry = point.lastEntry.words.map { " The last entry was \($0)." } ?? ""
+    return "\(finding).\(entry) Repeat it with CrashTest(only: \(point.number)). \(cause)"
   }
 }

@@ -128,11 +128,20 @@ public struct CrashTest: Sendable {
       let machine = start.copy()
       var point = try await crash(machine, at: planned, exactly: isExact, in: program)
       let second: CrashPoint
-      do { second = try await crash(machine, at: inRecovery, exactly: false, in: recover) } catch {
+      var recovering: DurableControlPlane?
+      do {
+        second = try await crash(machine, at: inRecovery, exactly: false) { plane in
+          recovering = plane
+          try await recover(plane)
+        }
+      } catch {
         try Task.checkCancellation()
-        throw CrashTestFailure(point: point, cause: error)
+        throw CrashTestFailure(point: point, cause: error, seenIn: recovering)
       }
-      if !second.isAfterProgram { point.cutInRecovery = second.circumstances }
+      if !second.isAfterProgram {
+        point.cutInRecovery = second.circumstances
+        point.lastEntry = second.lastEntry
+      }
       try await examine(machine, after: point) { plane, point in
         if !second.isAfterProgram { try await recover(plane) }
         try await check(plane, point)
@@ -186,6 +195,7 @@ public struct CrashTest: Sendable {
     let plane = try await open(machine)
     try await plane.closing(after: program)
     point.acknowledged = plane.snapshot().applied
+    point.lastEntry = LastEntry(of: plane)
     point.hasProgramReturned = true
     // A check may count on the downtime, as one for expired keys does.
     machine.clock.advance(by: downtime)
@@ -201,12 +211,16 @@ public struct CrashTest: Sendable {
     let disk = machine.disk
     let first = disk.operationCount
     var acknowledged = LogIndex.zero
+    var lastEntry = LastEntry()
     var hasReturned = false
     var hadPowerAtReturn = false
     if isExact { disk.faults.operationsBeforeCrash = planned.operationsBefore }
     do {
       let plane = try await open(machine)
-      defer { acknowledged = plane.snapshot().applied }
+      defer {
+        acknowledged = plane.snapshot().applied
+        lastEntry = LastEntry(of: plane)
+      }
       if !isExact { disk.crashInSync(after: first + planned.operationsBefore) }
       try await plane.closing { (plane) async throws in
         try await program(plane)
@@ -218,6 +232,7 @@ public struct CrashTest: Sendable {
     }
     var point = planned.postponed(to: disk.operationCount - first)
     point.acknowledged = acknowledged
+    point.lastEntry = lastEntry
     point.hasProgramReturned = hasReturned
     point.interrupted = disk.interruption
     // The close finishes the writes that the program has not waited for.
@@ -230,13 +245,16 @@ public struct CrashTest: Sendable {
   nonisolated(nonsending) private func examine(
     _ machine: TestMachine, after point: CrashPoint, by check: Check
   ) async throws {
+    var reopened: DurableControlPlane?
     do {
-      try await open(machine).closing { plane in
+      let plane = try await open(machine)
+      reopened = plane
+      try await plane.closing { plane in
         try point.requireAcknowledged(in: plane.snapshot())
         try await check(plane, point)
       }
     } catch {
-      throw CrashTestFailure(point: point, cause: error)
+      throw CrashTestFailure(point: point, cause: error, seenIn: reopened)
     }
   }
 
@@ -282,6 +300,7 @@ extension CrashTest {
     do { try await plane.closing(after: program) } catch { failure = error }
     var point = planned
     point.acknowledged = plane.snapshot().applied
+    point.lastEntry = LastEntry(of: plane)
     point.hasProgramReturned = failure == nil
     point.survivedFault = fault.words ?? CrashPoint.withoutFault.circumstances
     guard let failure else { return point }
