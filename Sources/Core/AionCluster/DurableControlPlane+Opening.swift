@@ -49,7 +49,7 @@ extension DurableControlPlane {
 
   static func open(
     on disk: InMemoryDisk, configuration: DurableConfiguration, fault: InjectedFault?,
-    clock: KeyClock
+    clock: KeyClock, mark: String? = nil
   ) async throws(NodeFault) -> DurableControlPlane {
     var configuration = configuration
     // A simulated state must not reach a real folder.
@@ -62,7 +62,8 @@ extension DurableControlPlane {
     setup.options.log.growth = .kibibytes(4)
     setup.options.log.preallocation = min(configuration.preallocation, .kibibytes(4))
     return await DurableControlPlane(
-      try await OpenMember.start(setup), configuration, fault: fault, clock: clock)
+      try await OpenMember.start(setup), configuration, fault: fault, clock: clock,
+      simulatedMark: mark)
   }
 }
 

@@ -65,14 +65,14 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   /// Returns once the keys are gone that have expired while the directory was closed.
   init(
     _ replica: OpenMember, _ configuration: DurableConfiguration, fault: InjectedFault? = nil,
-    clock: KeyClock = KeyClock()
+    clock: KeyClock = KeyClock(), simulatedMark: String? = nil
   ) async {
     self.fault = fault
     expirer = Expirer(of: LoneExpiry(replica), by: clock)
     losses = LossGate(of: replica.catalog, before: replica.queue)
-    directoryMark = replica.place.map {
-      String($0.rawValue ^ replica.incarnation.rawValue, radix: 16)
-    }
+    directoryMark =
+      simulatedMark
+      ?? replica.place.map { String($0.rawValue ^ replica.incarnation.rawValue, radix: 16) }
     eventBoard = replica.events
     purgesKeptDrops = configuration.purgesKeptDrops
     maximumFeatureLevel = configuration.maximumFeatureLevel

@@ -262,7 +262,8 @@ public struct CrashTest: Sendable {
     _ machine: TestMachine, with fault: InjectedFault? = nil
   ) async throws(NodeFault) -> DurableControlPlane {
     try await DurableControlPlane.open(
-      on: machine.disk, configuration: configuration, fault: fault, clock: machine.clock)
+      on: machine.disk, configuration: configuration, fault: fault, clock: machine.clock,
+      mark: TestMachine.directoryMark)
   }
 }
 
@@ -314,6 +315,10 @@ extension CrashTest {
 
 /// What outlasts a loss of power.
 private struct TestMachine {
+  /// Tells a new holder that a hold is from an earlier opening of this disk, so that it need not
+  /// wait for the TTL. All copies share it, because each goes on as the only one.
+  static let directoryMark = "crash test"
+
   var disk = InMemoryDisk()
   var clock = KeyClock(standingAt: .now)
 
