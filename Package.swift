@@ -211,7 +211,8 @@ let development: [Target] = [
   .target(
     name: "ClusterRig",
     dependencies: [
-      "AionModel", "AionCatalog", "AionHistory", "AionRPC", "AionServer", "ProgramRig",
+      "AionModel", "AionCatalog", "AionMetadata", "AionHistory", "AionRPC", "AionServer",
+      "ProgramRig",
     ]),
   .target(
     name: "StoreRig",
