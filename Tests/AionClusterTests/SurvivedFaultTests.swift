@@ -42,8 +42,8 @@ struct SurvivedFaultTests {
       try await charge(CrashTest(only: failure.point.number), hasReceipt: false)
     }
     #expect(again?.description == failure.description)
-    // Each kind hits both writes or the one closure, and has a last run that it does not hit.
-    #expect(try await charge(CrashTest(faults: .all), hasReceipt: true) == cuts + 3 + 3 + 2)
+    // Each kind hits both writes, the one closure or no hold, and has a last run without a hit.
+    #expect(try await charge(CrashTest(faults: .all), hasReceipt: true) == cuts + 3 + 3 + 2 + 1)
   }
 
   @Test("It finds a program that takes an unknown outcome for a success")

@@ -134,6 +134,7 @@ extension DurableControlPlane {
 
   @inline(__always)
   private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    if fault != nil { await breakHold(before: batch) }
     guard let fault, fault.hits(write: batch) else { return try await write(batch) }
     if fault.kind == .appliedWrite { await writeUnanswered(batch) }
     throw .outcomeUnknown

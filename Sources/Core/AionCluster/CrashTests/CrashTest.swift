@@ -19,7 +19,7 @@ import AionNode
 ///
 /// The crash points are the same in every run, unless the program writes from several tasks.
 ///
-/// A group does two more things to a program, which it survives. `faults` adds runs for those.
+/// A group does three more things to a program, which it survives. `faults` adds runs for those.
 public struct CrashTest: Sendable {
   /// Faults after which the program goes on. Each run has one, and no loss of power.
   public struct Faults: OptionSet, Hashable, Sendable {
@@ -33,8 +33,11 @@ public struct CrashTest: Sendable {
     /// The closure of each `atomically` in turn runs twice, as after a conflict, unless it has only
     /// one attempt. The program must not fail for that.
     public static let repeatedClosures = Faults(rawValue: 2)
+    /// Before each write under a hold in turn, the hold is lost, and the write throws
+    /// `Refusals.holdLost`. The program may end with any error then.
+    public static let lostHolds = Faults(rawValue: 4)
     /// Later releases may add to it.
-    public static let all: Faults = [.unknownOutcomes, .repeatedClosures]
+    public static let all: Faults = [.unknownOutcomes, .repeatedClosures, .lostHolds]
   }
 
   /// The settings of the control planes.

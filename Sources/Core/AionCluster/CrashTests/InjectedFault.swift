@@ -10,8 +10,16 @@ final class InjectedFault: Sendable {
     case lostWrite = 1
     case appliedWrite
     case repeatedClosure
+    case lostHold
 
-    var option: CrashTest.Faults { self == .repeatedClosure ? .repeatedClosures : .unknownOutcomes }
+    var option: CrashTest.Faults {
+      switch self {
+      case .lostWrite, .appliedWrite: .unknownOutcomes
+      case .repeatedClosure: .repeatedClosures
+      case .lostHold: .lostHolds
+      }
+    }
+
     var firstNumber: Int { rawValue * InjectedFault.numbersOfKind + 1 }
   }
 
@@ -21,6 +29,7 @@ final class InjectedFault: Sendable {
   /// Which write or transaction of the program it hits, from 1 on.
   private let ordinal: Int
   private let state = Mutex<(count: Int, hit: CommandBatch?)>((0, nil))
+  private let brokenHold = Mutex<FencingHold?>(nil)
 
   /// Nil for the number of a loss of power.
   init?(number: Int) {
@@ -30,10 +39,23 @@ final class InjectedFault: Sendable {
   }
 
   /// Counts a write of the program.
-  func hits(write batch: CommandBatch) -> Bool { kind != .repeatedClosure && count(batch) }
+  func hits(write batch: CommandBatch) -> Bool { kind.option == .unknownOutcomes && count(batch) }
 
   /// Counts a transaction whose closure has run for the first time.
   func hits(closureWriting batch: CommandBatch) -> Bool { kind == .repeatedClosure && count(batch) }
+
+  /// Counts a write once for each hold that it is under.
+  ///
+  /// - Returns: The hold to take away before it.
+  func hold(toBreakBefore batch: CommandBatch, in state: ClusterSnapshot) -> FencingHold? {
+    guard kind == .lostHold,
+      let hold = FencingHold.all(of: batch, in: state).first(where: { _ in count(batch) })
+    else { return nil }
+    brokenHold.withLock { $0 = hold }
+    return hold
+  }
+
+  func hasBrokenHold(takenAt index: LogIndex) -> Bool { brokenHold.withLock { $0?.index == index } }
 
   private func count(_ batch: CommandBatch) -> Bool {
     state.withLock { state in
@@ -46,10 +68,12 @@ final class InjectedFault: Sendable {
   /// Nil if the program has had too few writes or transactions.
   var words: String? {
     guard let writes = state.withLock({ $0.hit })?.summaryOfWrites else { return nil }
+    let hold = brokenHold.withLock { $0?.key.words } ?? ""
     return switch kind {
     case .lostWrite: "write \(ordinal) threw outcomeUnknown, and was not applied: \(writes)"
     case .appliedWrite: "write \(ordinal) threw outcomeUnknown, and was applied: \(writes)"
     case .repeatedClosure: "the closure of transaction \(ordinal) ran twice: \(writes)"
+    case .lostHold: "the hold \(hold) was lost before this write under it: \(writes)"
     }
   }
 }
@@ -57,5 +81,20 @@ final class InjectedFault: Sendable {
 extension DurableControlPlane: ClosureRepeater {
   package func repeatsClosure(writing batch: @autoclosure () -> CommandBatch) -> Bool {
     fault?.hits(closureWriting: batch()) ?? false
+  }
+}
+
+extension DurableControlPlane: HoldBreaker {
+  package func hasBrokenHold(takenAt index: LogIndex) -> Bool {
+    fault?.hasBrokenHold(takenAt: index) ?? false
+  }
+
+  /// Deletes the keys of a hold that the batch is under, if that is the fault of this run. The
+  /// batch then fails its own condition, as it would in a group.
+  @inline(never)
+  func breakHold(before batch: CommandBatch) async {
+    guard let hold = fault?.hold(toBreakBefore: batch, in: catalog.snapshot) else { return }
+    // Detached, so that neither the writer's holds nor its cancellation concern the deletion.
+    _ = await Task.detached { try await self.propose(hold.deletion) }.result
   }
 }

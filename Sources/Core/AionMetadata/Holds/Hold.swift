@@ -83,13 +83,17 @@ public final class Hold: Sendable {
       // The first state of a watch may be from before the hold was taken, and would look like a
       // loss. So an element is only the signal to read the key.
       for try await _ in claim.plane.observeNewest(claim.key, in: claim.owners) {
-        if let loss = await look() { return loss }
+        if let loss = await look(), !isBrokenByTest { return loss }
       }
       if claim.owner.directory != nil, !Task.isCancelled { return .closed }
     } catch {
       if let loss = await look() { return loss }
     }
     return await expiry()
+  }
+
+  private var isBrokenByTest: Bool {
+    claim.plane.unwrapped(as: (any HoldBreaker).self)?.hasBrokenHold(takenAt: index) ?? false
   }
 
   /// Reads the key, and returns the loss if the hold is gone. It ignores other errors, such as an
