@@ -307,13 +307,17 @@ extension DurableControlPlane {
 extension DurableControlPlane {
   /// Writes a snapshot with everything that is applied, and deletes the part of the log that is no
   /// longer needed. That also removes damage which the opening has worked around. Writes continue
-  /// meanwhile. An event says which old files were kept, and why.
+  /// meanwhile. The history stays unless it is damaged. An event says which old files were kept,
+  /// and why.
   ///
+  /// - Parameter erasingHistory: Whether to delete all older log and snapshots, whatever the
+  ///   settings of the history say. No earlier change can then be looked up or undone, and a watch
+  ///   that lags ends with `compacted`.
   /// - Returns: The last index that the newest snapshot includes.
   /// - Throws: `diskFull`, `storageFailed`, `closed`, `cancelled`. The log stays as it was.
   @discardableResult
-  public func compact() async throws(ClusterError) -> LogIndex {
-    try await queue.ask { .compact($0) }.index
+  public func compact(erasingHistory: Bool = false) async throws(ClusterError) -> LogIndex {
+    try await queue.ask { .compact($0, erasingHistory: erasingHistory) }.index
   }
 
   /// In a `CrashTest`, whose clock stands still: moves that clock ahead, and returns once the keys

@@ -29,7 +29,7 @@ struct OperationWireTests {
       .snapshot(.linearizable), .snapshot(.local(atLeast: 9)), .changes(from: 0),
       .changes(from: 1_000), .status, .manage(.add(peer)), .manage(.promote(4)),
       .manage(.remove(4)), .manage(.transferLeadership(to: nil)),
-      .manage(.transferLeadership(to: 2)), .manage(.compact),
+      .manage(.transferLeadership(to: 2)), .manage(.compact), .manage(.eraseHistory),
     ] + heartbeats
 
   static let heartbeats: [Operation] = {

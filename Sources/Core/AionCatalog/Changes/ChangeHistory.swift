@@ -91,6 +91,11 @@ package struct ChangeHistory: Sendable {
     count += 1
   }
 
+  /// Drops the changes up to `index`.
+  mutating func drop(through index: LogIndex) {
+    while count > 0, slots[head].index <= index { dropOldest() }
+  }
+
   /// The first changes at `index` and after it, at most `limit`.
   ///
   /// - Throws: `compacted` if some of them may be dropped already.

@@ -69,6 +69,14 @@ package final class ChangeFeed: Sendable {
     }
   }
 
+  /// Drops the changes up to `index`. A reader that still needs one gets `compacted`.
+  package func drop(through index: LogIndex) {
+    state.withLock { state in
+      state.history.drop(through: index)
+      state.listed.drop(unreadBefore: state.history.start)
+    }
+  }
+
   /// Adds changes in the order in which they were applied.
   ///
   /// - Parameters:

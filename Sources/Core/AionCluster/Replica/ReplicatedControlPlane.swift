@@ -367,20 +367,6 @@ extension ReplicatedControlPlane {
 // MARK: Upkeep
 
 extension ReplicatedControlPlane {
-  /// Writes a snapshot with everything that is applied, and deletes the part of the log that is no
-  /// longer needed. Writes continue meanwhile.
-  ///
-  /// - Returns: The last index that the newest snapshot includes.
-  /// - Throws: `diskFull`, `storageFailed`, `closed`, `cancelled`. The log stays as it was.
-  @discardableResult
-  public func compact() async throws(ClusterError) -> LogIndex {
-    try await compactAndReport().index
-  }
-
-  package func compactAndReport() async throws(ClusterError) -> Compacted {
-    try await queue.ask { .compact($0) }
-  }
-
   /// Refuses new writes, answers the accepted ones, hands over the leadership, and closes the
   /// files. `ReplicaConfiguration.leavingTicks` limits the time of the two steps that wait.
   ///

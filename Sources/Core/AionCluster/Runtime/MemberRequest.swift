@@ -7,7 +7,7 @@ import AionRaft
 /// A request to the member's thread that is no write. A `Waiter` in it gets the answer.
 enum MemberRequest: Sendable {
   /// Write a snapshot and delete old log files.
-  case compact(Waiter<Compacted>)
+  case compact(Waiter<Compacted>, erasingHistory: Bool)
   /// Delete the recent history, because a backup needs its room. Answer whether there was any.
   case removeHistory(Waiter<Bool>)
   /// A background thread has read the files that a compaction would keep.

@@ -13,13 +13,23 @@ package struct Compacted: Sendable {
 
 /// A requested compaction that is under way.
 struct Compaction {
+  struct Erasure {
+    /// The entries before the point are committed within a round trip, unless the leader is lost.
+    static let commitTimeout = Duration.seconds(10)
+
+    let point: ErasurePoint
+    let deadline = ContinuousClock.now + commitTimeout
+  }
+
   /// What it waits for, in this order.
   enum Stage { case snapshot, spare, review }
 
   let callers: [Waiter<Compacted>]
   /// The last entry that its snapshot must include.
-  let index: LogIndex
+  var index: LogIndex
   var stage = Stage.snapshot
+  /// Nil unless it erases the history.
+  var erasure: Erasure?
   /// Whether a review has found the newest snapshot damaged.
   var isRepeated = false
 }
@@ -34,6 +44,9 @@ extension MemberRunner {
       return endCompaction(.failure(.storageFailed(path: path, reason: "\(fault)")))
     }
     switch running.stage {
+    case .snapshot where member.applied < running.index:
+      guard let deadline = running.erasure?.deadline, deadline < .now else { return }
+      endCompaction(.failure(.historyNotErased))
     case .snapshot where member.snapshotIndex < running.index: startSnapshot()
     case .snapshot:
       guard !isWritingSpare, !(running.isRepeated && member.isWritingSnapshot) else { return }
@@ -52,8 +65,18 @@ extension MemberRunner {
     guard !nextCompaction.isEmpty else { return }
     compaction = Compaction(callers: exchange(&nextCompaction, with: []), index: member.applied)
     keepRoom()
-    member.closeSegment()
+    if exchange(&isErasureNext, with: false) { beginErasure() } else { member.closeSegment() }
     carryOut()
+  }
+
+  private mutating func beginErasure() {
+    do throws(LogFault) {
+      let point = try member.markErasurePoint()
+      compaction?.erasure = Compaction.Erasure(point: point)
+      compaction?.index = point.last
+    } catch {
+      endCompaction(.failure(ClusterError(error, at: path)))
+    }
   }
 
   private mutating func startSnapshot() {
@@ -69,7 +92,16 @@ extension MemberRunner {
     // A member that has applied nothing has no snapshot.
     guard reviewed.isSnapshotIntact || reviewed.index == .zero else { return repeatCompaction() }
     do throws(LogFault) {
-      let kept = try member.trimFiles(after: reviewed).map(\.description)
+      var kept: [String] = []
+      if let point = compaction?.erasure?.point {
+        guard try member.erase(before: point, after: reviewed) else {
+          return endCompaction(.failure(.historyNotErased))
+        }
+        feed.drop(through: point.last)
+        post(PlaneEvent(.info, "erased the history", ["through": "\(point.last)"]))
+        kept = SetAside.folders(in: path).map { "\($0), which was set aside" }
+      }
+      kept += try member.trimFiles(after: reviewed).map(\.description)
       let words = kept.isEmpty ? "no old files" : kept.joined(separator: "; ")
       keepRoom()
       measureDisk()
@@ -94,7 +126,17 @@ extension MemberRunner {
   /// A failure also answers the callers of the next one.
   mutating func endCompaction(_ outcome: Result<Compacted, ClusterError>) {
     var callers = compaction.take()?.callers ?? []
-    if case .failure = outcome { callers += exchange(&nextCompaction, with: []) }
+    if case .failure = outcome {
+      callers += exchange(&nextCompaction, with: [])
+      isErasureNext = false
+    }
     for caller in callers { caller.resume(outcome) }
   }
+}
+
+extension ClusterError {
+  fileprivate static let historyNotErased = ClusterError.other(
+    sqlState: "55006",  // object_in_use
+    message: "the history is not erased, because this member is sending a snapshot or has "
+      + "entries that are not committed; try again when all members have caught up")
 }

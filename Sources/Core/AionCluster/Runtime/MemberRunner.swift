@@ -24,7 +24,7 @@ struct MemberRunner: ~Copyable {
   var path: String { directory.path }
   private(set) var disk: DiskUsage?
   let queue: MemberQueue
-  private let feed: ChangeFeed
+  let feed: ChangeFeed
   private let unsettled: UnsettledWrites
   let board: StatusBoard
   let background: BackgroundWorker
@@ -35,6 +35,8 @@ struct MemberRunner: ~Copyable {
   var compaction: Compaction?
   /// The callers of `compact` that have come since that one began.
   var nextCompaction: [Waiter<Compacted>] = []
+  /// Whether one of them wants the history erased.
+  var isErasureNext = false
   /// The state that only groups need; nil for a lone member.
   let group: GroupState?
   private var isInGroup: Bool { group != nil }
@@ -173,7 +175,9 @@ struct MemberRunner: ~Copyable {
 
   private mutating func handle(_ request: MemberRequest) {
     switch request {
-    case .compact(let waiter): nextCompaction.append(waiter)
+    case .compact(let waiter, let erasingHistory):
+      nextCompaction.append(waiter)
+      if erasingHistory { isErasureNext = true }
     case .removeHistory(let waiter): waiter.resume(.success(removeHistoryForBackup()))
     case .filesReviewed(let reviewed): finishCompaction(after: reviewed)
     case .snapshotEnded(let outcome): finishSnapshot(outcome)

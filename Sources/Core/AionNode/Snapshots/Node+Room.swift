@@ -57,6 +57,20 @@ extension Node {
   /// As `Log.closeSegment`.
   package func closeSegment() { if fault == nil { log.closeSegment() } }
 
+  /// As `Log.markErasurePoint`.
+  package func markErasurePoint() throws(LogFault) -> ErasurePoint { try log.markErasurePoint() }
+
+  /// As `Log.erase`. The entries leave the memory too, or a new member would be sent them.
+  ///
+  /// - Returns: False also while an older snapshot is being sent.
+  package mutating func erase(
+    before point: ErasurePoint, after reviewed: ReviewedFiles
+  ) throws(LogFault) -> Bool {
+    guard pinnedSnapshots.allSatisfy({ $0 >= reviewed.index }) else { return false }
+    raft.compact(through: point.last)
+    return try log.erase(before: point, after: reviewed)
+  }
+
   package var fileReview: FileReview<Directory> { log.review }
 
   /// As `Log.trim`. A member is repaired by a majority without it, which two voters do not have.

@@ -305,16 +305,17 @@ extension CatalogBackup {
 struct Compact: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "compact",
-    abstract: "Make every member write a snapshot and delete the log before it.")
+    abstract: "Make every member write a snapshot and delete the log that it no longer needs.")
+
+  @Flag(help: "Also delete all older log and snapshots. No earlier change can then be undone.")
+  var eraseHistory = false
 
   @OptionGroup var connection: Connection
 
   func run() async throws {
     try await connection.manage { plane in
-      _ = try await plane.status()
       var sheet = Sheet("address", "replica", "snapshot", "disk", "kept")
-      for address in plane.addresses {
-        let status = try await plane.manage(.compact, at: address)
+      for (address, status) in try await plane.compactMembers(erasingHistory: eraseHistory) {
         sheet.add(
           .text("\(address)"), .number(status.replica.replica.rawValue),
           .number(status.snapshot.rawValue), Sheet.Cell(status.usedSpace),

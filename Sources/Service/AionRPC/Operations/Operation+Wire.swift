@@ -86,6 +86,7 @@ extension Management {
     case .transferLeadership(let replica):
       writer.message(4) { if let replica { $0.alwaysVarint(1, replica.rawValue) } }
     case .compact: writer.alwaysVarint(5, 1)
+    case .eraseHistory: writer.alwaysVarint(7, 1)
     }
   }
 
@@ -101,6 +102,8 @@ extension Management {
         to: try transfer.has(1) ? ReplicaID(try transfer.number(1)) : nil)
     } else if try fields.has(5) {
       self = .compact
+    } else if try fields.number(7) != 0 {
+      self = .eraseHistory
     } else {
       throw reader.missing(1)
     }

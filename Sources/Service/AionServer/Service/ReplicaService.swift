@@ -196,8 +196,8 @@ struct ReplicaService: ControlPlaneService {
       // Only the leader knows which voter has the longest log.
       guard replica != nil || plane.status().role == .leader else { throw switchboard.notLeader }
       try await plane.transferLeadership(to: replica)
-    case .compact:
-      let compacted = try await plane.compactAndReport()
+    case .compact, .eraseHistory:
+      let compacted = try await plane.compactAndReport(erasingHistory: management == .eraseHistory)
       var after = await status()
       after.keptFiles = compacted.kept
       return after
