@@ -16,6 +16,7 @@ struct OverviewTests {
     let text = overview.lines.joined(separator: "\n")
     #expect(text.contains(#"member      1 "node-a", the only one"#), "\(text)")
     #expect(text.contains("entries 1 to 40"), "\(text)")
+    #expect(text.contains("history     from entry 1"), "\(text)")
     #expect(text.contains("2026-03-01T12:00:40"), "\(text)")
     #expect(text.contains("next start  opens: reads 40 entries of the log"), "\(text)")
     #expect(try shop.contents() == before)

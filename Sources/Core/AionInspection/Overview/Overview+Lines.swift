@@ -12,9 +12,9 @@ extension Overview {
     rows += members.count > 1 ? [("group", groupWords)] : []
     rows.append(("log", logWords))
     rows += timeWords.map { [("written", $0)] } ?? []
-    rows += snapshots.isEmpty ? [("snapshots", "none")] : []
-    for (place, snapshot) in snapshots.reversed().enumerated() {
-      rows.append((place == 0 ? "snapshots" : "", snapshot.words))
+    if let history { rows.append(("history", history.words)) }
+    for (place, words) in snapshotWords.enumerated() {
+      rows.append((place == 0 ? "snapshots" : "", words))
     }
     if let spare { rows.append(("spare", "snapshot \(grouped(spare))")) }
     rows.append(("verdict", verdictWords))
@@ -62,6 +62,14 @@ extension Overview {
     }
   }
 
+  /// The newest ones only, because a history can have hundreds.
+  private var snapshotWords: [String] {
+    guard !snapshots.isEmpty else { return ["none"] }
+    let newest = snapshots.reversed().prefix(3).map(\.words)
+    let others = snapshots.count - newest.count
+    return newest + (others > 0 ? ["and \(counted(others, "older one", "older ones"))"] : [])
+  }
+
   private var verdictWords: String {
     switch verdict {
     case .clean: "clean, as far as the next start reads; aionlog verify proves every byte"
@@ -69,6 +77,12 @@ extension Overview {
     case .incomplete: "incomplete: a copy without the end of what was copied"
     case .damaged: "damaged"
     }
+  }
+}
+
+extension Overview.History {
+  fileprivate var words: String {
+    "from entry \(grouped(firstIndex))" + (since.map { ", since \($0)" } ?? "")
   }
 }
 

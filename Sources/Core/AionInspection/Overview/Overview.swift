@@ -19,6 +19,8 @@ package struct Overview: Encodable, Sendable {
   /// The index of the spare snapshot, according to its header.
   package var spare: UInt64?
   package var log = Log()
+  /// Nil if the directory is damaged, or has no state that its log continues.
+  package var history: History?
   package var nextStart: Start
   package var findings: [String] = []
   package var advice: [String] = []
@@ -57,6 +59,13 @@ package struct Overview: Encodable, Sendable {
     package var lastTime: String?
   }
 
+  /// How far back every change can be replayed, according to the headers of the files.
+  package struct History: Encodable, Sendable {
+    package var firstIndex: UInt64
+    /// The changes after this time are all there; nil if it is unknown.
+    package var since: String?
+  }
+
   package struct Start: Encodable, Sendable {
     /// `opens`, `recovers` or `refuses`.
     package var outcome: String
@@ -79,6 +88,7 @@ package struct Overview: Encodable, Sendable {
     let start = NextStart(of: data)
     nextStart = Start(start)
     describe(start, of: data)
+    if verdict != .damaged { history = History(log, snapshots) }
     if verdict == .clean, data.isEndOpen {
       isEndUnmarked = holder == .absent ? true : nil
       isHolderUnknown = holder == .unknown ? true : nil
@@ -148,6 +158,22 @@ extension Overview {
       verdict = .damaged
     }
     if verdict > .torn || start.needsRestore { advice = Advice(for: start, of: data).lines }
+  }
+}
+
+extension Overview.History {
+  /// A replay begins at the first entry of all, or at the oldest snapshot that the log continues.
+  fileprivate init?(_ log: Overview.Log, _ snapshots: [Overview.Snapshot]) {
+    guard let first = log.firstIndex else { return nil }
+    if first == 1 {
+      // A repaired directory is newer than the entries in it.
+      let since = log.firstTime.flatMap { $0 <= log.lastTime ?? $0 ? $0 : nil }
+      self.init(firstIndex: first, since: since)
+    } else if let base = snapshots.first(where: { $0.index >= first - 1 }) {
+      self.init(firstIndex: base.index + 1, since: base.createdAt)
+    } else {
+      return nil
+    }
   }
 }
 
