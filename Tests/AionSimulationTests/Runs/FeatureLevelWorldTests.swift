@@ -8,21 +8,20 @@ import Testing
 
 @Suite("Worlds that reach the newest feature level", .sweep)
 struct FeatureLevelWorldTests {
-  @Test("Their clients carry out every command of level 2, and those on keys of level 7")
+  @Test("Their clients carry out every command")
   func commands() {
     var missing: [String] {
       let seen = NotingWorkload.carriedOut.withLock { $0 }
-      return Command.kinds.filter { (32...46).contains($0.field) || (64...70).contains($0.field) }
-        .map(\.name).filter { !seen.contains($0) }
+      return Command.kinds.map(\.name).filter { !seen.contains($0) }
     }
-    for seed in 1...20 as ClosedRange<UInt64> where !missing.isEmpty {
+    for seed in 1...200 as ClosedRange<UInt64> where !missing.isEmpty {
       var scenario = Scenario(seed: seed, isLite: true)
       (scenario.replicas, scenario.duration, scenario.upkeep) = (3, .seconds(40), true)
       scenario.faults = FaultPlan()
       scenario.faults[.crash] = .rare
       #expect(World<NotingWorkload>(scenario).run().violation == nil, "seed \(seed)")
     }
-    #expect(missing.isEmpty)
+    #expect(missing == [])
   }
 }
 

@@ -1,20 +1,27 @@
-import AionCatalog
-import AionModel
+package import AionCatalog
+package import AionModel
 
 /// Commands and queries about so few objects that clients get in each other's way.
-struct CatalogCommands {
+///
+/// With the opening of sessions and the raising of levels, they are all commands of the catalog.
+package struct CatalogCommands {
   private let nodes: [NodeID] = ["a", "b", "c", "d", "e", "f"]
   private let names = ["ada", "bob", "carol", "dave"]
   /// The feature level of the group.
   private(set) var level = FeatureLevel.first
   private var tables = TableCommands()
   private var keys = KeyCommands()
+  private var administration = AdministrationCommands()
+  /// The last complete state that a client has read.
+  private var seen: ClusterSnapshot?
+  /// The newest transaction on a single shard.
+  private var begun: (txn: TxnID, shard: ShardKey)?
   /// The newest registration of each node that a client has seen.
   private var registrations: [NodeID: NodeRegistration] = [:]
   /// Padding that makes snapshots and logs grow.
   private let owner: String
 
-  init(seed: UInt64) {
+  package init(seed: UInt64) {
     var generator = SplitMix64(seed: seed)
     owner = String(repeating: "o", count: generator.number(in: 1...60))
   }
@@ -22,17 +29,25 @@ struct CatalogCommands {
   private var isUpgraded: Bool { level >= 1 }
 
   /// Learns from an entry of the log what later commands can refer to.
-  mutating func note(_ batch: CommandBatch, _ applied: Applied) {
+  package mutating func note(_ batch: CommandBatch, _ applied: Applied) {
+    administration.note(batch, applied)
     for (command, outcome) in zip(batch.commands, applied.outcomes) {
       if case .raiseFeatureLevel(let raised) = command { level = max(level, raised) }
+      if case .beginTxn(.singleShard(let shard)) = command, case .began(let txn) = outcome {
+        begun = (txn, shard)
+      }
       tables.note(command, outcome, at: applied.index)
       keys.note(command, outcome, at: applied.index)
     }
   }
 
-  func batch(at now: WallTime, _ generator: inout SplitMix64) -> CommandBatch {
+  package mutating func saw(_ state: ClusterSnapshot) { seen = state }
+
+  /// A write that the feature level of the group allows.
+  package func batch(at now: WallTime, _ generator: inout SplitMix64) -> CommandBatch {
+    if level >= .floor, generator.below(4) == 0 { return rareBatch(&generator) }
     if level >= .expiresKeys, generator.below(5) == 0 { return keys.batch(at: now, &generator) }
-    if level >= .checksConditions, generator.below(10) == 0 {
+    if level >= .checksRanges, generator.below(10) == 0 {
       return tables.transaction(&generator)
     }
     guard generator.below(5) == 0 else { return CommandBatch(command(at: now, &generator)) }
@@ -44,8 +59,25 @@ struct CatalogCommands {
       })
   }
 
+  private func rareBatch(_ generator: inout SplitMix64) -> CommandBatch {
+    if let seen, generator.below(2) == 0 { return HostCommands().batch(for: seen, &generator) }
+    switch generator.below(8) {
+    case 0: return administration.exchangeOfSession(&generator)
+    case 1, 2:
+      let key = administration.idempotencyKey(at: level, &generator)
+      return CommandBatch([key, aboutNodes(&generator)])
+    default:
+      return CommandBatch(
+        administration.command(
+          about: database(&generator), tables.shard(&generator).table, generator.one(of: nodes),
+          owner: generator.one(of: names), &generator))
+    }
+  }
+
   func query(_ generator: inout SplitMix64) -> CatalogQuery {
-    switch generator.below(5) {
+    // The commands about hosts need a recent state.
+    if level >= .floor, generator.below(4) == 0 { return .everything }
+    return switch generator.below(5) {
     case 0: .database(database(&generator))
     case 1: .role(generator.one(of: names))
     case 2: .node(generator.one(of: nodes))
@@ -155,12 +187,14 @@ struct CatalogCommands {
   }
 
   private func aboutTransactions(_ generator: inout SplitMix64) -> Command {
-    let txn = TxnID(UInt64(generator.below(30)))
+    // A random transaction hardly ever has the random shard, so its preparation is refused.
+    let known = isUpgraded && generator.below(2) == 0 ? begun : nil
+    let txn = known?.txn ?? TxnID(UInt64(generator.below(30)))
     switch generator.below(6) {
     case 0: return .beginTxn(.singleShard(shard(&generator)))
     case 1: return .allocateReadSnapshot([shard(&generator)])
     case 2:
-      let participant = TxnParticipant(shard: shard(&generator), leader: nil)
+      let participant = TxnParticipant(shard: known?.shard ?? shard(&generator), leader: nil)
       return .prepareTxn(txn, participants: [participant])
     case 3, 4: return .decideTxn(txn, generator.below(3) == 0 ? .abort : .commit)
     default: return .forgetTxn(txn)

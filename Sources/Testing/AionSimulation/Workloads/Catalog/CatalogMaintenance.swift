@@ -26,7 +26,8 @@ struct CatalogMaintenance {
     guard let snapshot = seen else { return nil }
     seen = nil
     nodes = snapshot.nodes()
-    let shards = Array(snapshot.shards())
+    // `updatePlacement` refuses a hosted shard, and with it the plans for all others.
+    let shards = Array(snapshot.shards()).filter { snapshot.hostedShard($0.key) == nil }
     let promotes = generator.below(2) == 0
     plans = makePlans(of: shards, on: nodes, promotes: promotes)
     // The order of a planner's input must not matter.

@@ -129,7 +129,10 @@ package struct CatalogWorkload: Workload {
       return note(CatalogVersions(applied)) ?? sightings.note(applied)
     case .applied(_, .failure(let error), _): return complaint(about: error)
     case .answered(_, let answer, _):
-      if case .everything(let snapshot) = answer.value { maintenance.look(snapshot) }
+      if case .everything(let snapshot) = answer.value {
+        maintenance.look(snapshot)
+        commands.saw(snapshot)
+      }
       guard case .read(let query) = operation.request else { return nil }
       if case .node(let node?) = answer.value { commands.saw(node) }
       return note(answer.versions) ?? sightings.note(query, answer)
@@ -248,7 +251,7 @@ package enum CatalogQuery: Hashable, Sendable {
   case node(NodeID)
   case shards(of: TableKey)
   case transaction(TxnID)
-  /// For maintenance.
+  /// For maintenance, and for the commands about hosts.
   case everything
 }
 

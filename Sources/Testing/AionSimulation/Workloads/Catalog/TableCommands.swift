@@ -14,6 +14,8 @@ struct TableCommands {
     if case .bootstrapDefault = command { hasDatabase = true }
     if case .putMetadata = command { lastPut = index }
     if case .dropTable(let key) = command { tables.removeAll { $0.key == key } }
+    if case .dropKeeping(.table(let key), _) = command { tables.removeAll { $0.key == key } }
+    if case .undrop(.table(let key), _) = command { note(key, at: index) }
     if case .createdTable(let key) = outcome { note(key, at: index) }
     if case .alterTable(let key, _, _) = command { note(key, at: index) }
   }
@@ -83,14 +85,16 @@ struct TableCommands {
     return .putMetadata(key, value: value, in: database, expecting: expected)
   }
 
-  /// A batch of feature level 5, as a transaction makes them.
+  /// A batch of feature level 5 or 6, as a transaction makes them.
   func transaction(_ generator: inout SplitMix64) -> CommandBatch {
     let (key, database) = ([UInt8(generator.below(3))], DatabaseID(UInt32(generator.below(2))))
     let index: LogIndex = generator.one(of: [LogIndex.zero, lastPut])
     let count = index == .zero ? 0 : 1
+    let range = MetadataRange(in: database, from: key, before: [key[0] + 1])
     let first: Command = generator.one(of: [
       Command.check(.metadata(key, in: database, hasIndex: index)),
       .check(.metadata(prefix: key, in: database, hasCount: count, highestIndex: index)),
+      .check(StateCondition(.range(range, count: count, highest: index))),
       .deleteMetadataPrefix(key, in: database),
     ])
     return CommandBatch([first, aboutMetadata(&generator)])
