@@ -82,6 +82,7 @@ struct ChaosTests {
     #expect(figures.faults.map(\.kind) == faults)
     #expect(figures.acknowledgedWrites > 0 && figures.outages.longestMilliseconds > 0)
     #expect(figures.longestSyncMilliseconds > 0)
+    #expect(figures.keyClients.count { $0.acknowledged > 0 } == 9)
   }
 
   @Test("tools/chaos checks the rows of the sharded store", .processGroup)
@@ -91,6 +92,7 @@ struct ChaosTests {
       ["--store", "--minutes", "0.05", "--seed", "1", "--clients", "2", "--faults", "kill,link"])
     #expect(ended.status == 0, "\(ended.output)\(ended.errors)")
     #expect(ended.output.contains(/store +[1-9][0-9]* writes acknowledged, 0 lost/))
+    #expect(ended.output.contains(/fenced-writes +[1-9]/))
   }
 
   private struct Figures: Decodable {
@@ -100,7 +102,11 @@ struct ChaosTests {
     struct Outages: Decodable {
       var longestMilliseconds: Double
     }
+    struct KeyClient: Decodable {
+      var acknowledged: Int
+    }
     var seed: UInt64
+    var keyClients: [KeyClient]
     var faults: [Fault]
     var outages: Outages
     var acknowledgedWrites: Int

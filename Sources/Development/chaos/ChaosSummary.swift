@@ -28,12 +28,13 @@ struct ChaosSummary: Encodable {
   var unknown: Int
   /// The errors of those operations, and their counts.
   var complaints: [String: Int]
+  var keyClients: [KeyClientReport]
   var faults: [Fault]
   var outages: Outages
   /// Of the machine, apart from the group.
   var longestSyncMilliseconds: Double
   var latestWakeMilliseconds: Double
-  /// nil: the history is linearizable.
+  /// nil: all checks have passed.
   var violation: String?
   /// 0, or nil when there is a violation: some may be lost.
   var lost: Int?
@@ -45,6 +46,7 @@ struct ChaosSummary: Encodable {
     acknowledgedWrites = report.trial.writes
     unknown = report.trial.unknown
     complaints = report.trial.complaints
+    keyClients = report.trial.keyClients
     faults = report.faults.map { fault in
       Fault(
         kind: fault.kind.rawValue, text: fault.text,
@@ -89,6 +91,7 @@ extension ChaosSummary {
           + String(repeating: " ", count: max(1, 6 - "\(those.count)".count))
           + "\(those.count)  \(Self.text(longest))")
     }
+    lines += [""] + keyClientLines
     lines += [
       "",
       "operations     \(operations), of them \(acknowledgedWrites) acknowledged writes",
@@ -110,6 +113,18 @@ extension ChaosSummary {
       return (lines + ["FAILED, seed \(seed)", violation]).joined(separator: "\n")
     }
     return (lines + ["lost           0"]).joined(separator: "\n")
+  }
+
+  private var keyClientLines: [String] {
+    func line(_ kind: String, _ cells: [String]) -> String {
+      kind.padding(toLength: 16, withPad: " ", startingAt: 0)
+        + cells.map { String(repeating: " ", count: max(1, 14 - $0.count)) + $0 }.joined()
+    }
+    return [line("client", ["acknowledged", "refused", "unknown", "reads"])]
+      + keyClients.map { client in
+        let counts = [client.acknowledged, client.refused, client.unknown, client.reads]
+        return line(client.kind, counts.map { "\($0)" })
+      }
   }
 
   private static func text(_ milliseconds: Double) -> String {

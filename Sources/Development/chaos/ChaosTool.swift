@@ -23,10 +23,14 @@ struct ChaosTool: AsyncParsableCommand {
 
       \(FaultKind.allCases.map { "  \($0.rawValue): \($0.explanation)." }.joined(separator: "\n"))
 
-      Exits with 0 when every fault had its expected result and the history is linearizable. \
-      Exits with 1 when an acknowledged write was lost, a read was stale, or the group did not \
-      recover; the data and the logs are then kept. The same seed gives the same faults and \
-      operations, but not the same timing.
+      Beside the clients that write and read roles, nine kinds of clients use the keys: \
+      transfers, a queue, additions, a sequence, cancelled writes, listings, observers, expiring \
+      keys, and fenced writes. Each kind has a checker.
+
+      Exits with 0 when every fault had its expected result, the history of the roles is \
+      linearizable, and every checker has passed. Exits with 1 when an answer was wrong, no write \
+      of some kind was acknowledged, or the group did not recover; the data and the logs are then \
+      kept. The same seed gives the same faults and operations, but not the same timing.
       """)
 
   @Option(help: "Minutes of faults.")
@@ -47,7 +51,7 @@ struct ChaosTool: AsyncParsableCommand {
     help: "Processes that found the group; the others join under load first (default: all).")
   var founders: Int?
 
-  @Option(help: "Clients, each with a session.")
+  @Option(help: "Clients of roles, each with a session.")
   var clients = 64
 
   @Option(help: "Milliseconds between heartbeats.")

@@ -38,12 +38,7 @@ package struct Workload: Sendable {
     _ number: Int, against group: RemoteConfiguration, _ recorder: Recorder
   ) async {
     var generator = SplitMix64(seed: seed &+ UInt64(number))
-    var configuration = group
-    configuration.name = "client-\(number)"
-    configuration.seed = generator.next()
-    let first = number % max(1, group.addresses.count)
-    configuration.addresses = Array(group.addresses[first...] + group.addresses[..<first])
-    let plane = RemoteControlPlane(configuration)
+    let plane = RemoteControlPlane(group.ofClient(number, seed: generator.next()))
     var written: UInt32 = 0
     while !recorder.isClosed, !Task.isCancelled {
       let next = ContinuousClock.now + .milliseconds(1_000 / pace)
@@ -90,5 +85,17 @@ package struct Workload: Sendable {
       recorder.record(number, unknown: "read", of: key, because: error)
       return false
     }
+  }
+}
+
+extension RemoteConfiguration {
+  /// For one of many clients, which each begin with another address.
+  func ofClient(_ number: Int, seed: UInt64) -> RemoteConfiguration {
+    var configuration = self
+    configuration.name = "client-\(number)"
+    configuration.seed = seed
+    let first = number % max(1, addresses.count)
+    configuration.addresses = Array(addresses[first...] + addresses[..<first])
+    return configuration
   }
 }
