@@ -13,15 +13,25 @@ struct Mutate {
     let sources = arguments[3...].map { Source(path: $0) }
     let copy = Copy(name: arguments[2], of: Set(sources.map(\.module)))
     var replacements = Replacement.parse(list)
+    let renamings = renamings(in: list)
     for source in sources {
       var text = try String(contentsOfFile: source.path, encoding: .utf8)
       for place in replacements.indices where replacements[place].file == source.name {
         if replacements[place].apply(to: &text) { replacements[place].timesApplied += 1 }
       }
+      for (old, new) in renamings { text = text.replacingOccurrences(of: old, with: new) }
       try write(
         copy.asOneModule(text), to: output.appending(path: "\(source.module)-\(source.name)"))
     }
     try write(Mutant.listing(of: replacements), to: output.appending(path: "Mutant.swift"))
+  }
+
+  /// The lines `renames OLD NEW`. They apply everywhere, after the mutants.
+  private static func renamings(in list: String) -> [(old: String, new: String)] {
+    list.split(separator: "\n").filter { $0.hasPrefix("renames ") }.compactMap { line in
+      let words = line.split(separator: " ").map(String.init)
+      return words.count == 3 ? (words[1], words[2]) : nil
+    }
   }
 
   /// What has not changed stays as it is, and is not compiled anew.
