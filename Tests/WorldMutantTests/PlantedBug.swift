@@ -20,7 +20,8 @@ extension PlantedBug {
   /// `SeedCountTests` counts the longest run of seeds, among the first 300, that does not find the
   /// mutant. `seeds` is 1.5 times that number, at most 300, because every change of the product or
   /// of the simulator changes all runs. For the family `moving` the first 80 seeds were counted.
-  /// For the families of the sharded store the number is a limit, and not a count.
+  /// For the families of the sharded store, and for `calling`, the number is a limit, and not a
+  /// count.
   static let all: [PlantedBug] = [
     // Raft
     PlantedBug(.grantsTwoVotes, .electing, seeds: 3),
@@ -194,5 +195,46 @@ extension PlantedBug {
     PlantedBug(.joinsOnlyOnce, .moving, seeds: 35),
     PlantedBug(.searchesWhereFlagsSayOnly, .moving, seeds: 35),
     PlantedBug(.searchesOnlyToJoin, .moving, seeds: 10),
+    // The client: sessions
+    PlantedBug(.repeatsInANewSession, .calling, seeds: 100),
+    PlantedBug(.hidesAnUnknownOutcome, .calling, seeds: 100),
+    PlantedBug(.acknowledgesOpenWrites, .calling, seeds: 100),
+    // The client: settling
+    PlantedBug(.readsWithoutSettling, .calling, seeds: 100),
+    PlantedBug(.forgetsACancelledWrite, .calling, seeds: 100),
+    PlantedBug(.takesSilenceForSettled, .calling, seeds: 300),
+    PlantedBug(.settlesByAnyLaterWrite, .calling, seeds: 100),
+    PlantedBug(.overlooksUnsettledRanges, .calling, seeds: 100),
+    PlantedBug(.transactsOnUnsettledKeys, .calling, seeds: 300),
+    // The client: transactions and listings
+    PlantedBug(.checksARangeTooShort, .calling, seeds: 100),
+    PlantedBug(.checksOnlyTheCount, .calling, seeds: 100),
+    PlantedBug(.leavesAbsentKeysUnchecked, .calling, seeds: 100),
+    PlantedBug(.readsFromTwoStates, .calling, seeds: 100),
+    PlantedBug(.listsWhatItHasDeleted, .calling, seeds: 100),
+    PlantedBug(.mixesPages, .calling, seeds: 300),
+    // Additions and sequences
+    PlantedBug(.readsPastItsAddition, .calling, seeds: 100),
+    PlantedBug(.boundsTheOldValue, .calling, seeds: 100),
+    PlantedBug(.reservesANumberTwice, .calling, seeds: 100),
+    PlantedBug(.takesMoreThanItReserved, .calling, seeds: 100),
+    // The client: watching
+    PlantedBug(.ignoresChangesBesidePages, .calling, seeds: 100),
+    PlantedBug(.watchesFromTooLate, .calling, seeds: 100),
+    PlantedBug(.repeatsListedChanges, .calling, seeds: 300),
+    PlantedBug(.skipsDroppedHistory, .calling, seeds: 100),
+    // The rights of keys
+    PlantedBug(.checksTheStartOfARange, .calling, seeds: 100),
+    PlantedBug(.writesWhereItMayRead, .calling, seeds: 100),
+    PlantedBug(.checksTheFirstOfManyKeys, .calling, seeds: 100),
+    // Holds
+    PlantedBug(.rivalDoesNotCountAnew, .calling, seeds: 100),
+    PlantedBug(.countsFromTheAcknowledgement, .calling, seeds: 300),
+    PlantedBug(.writesUnfenced, .calling, seeds: 100),
+    // Expiry
+    PlantedBug(.expiresARenewedKey, .calling, seeds: 100),
+    PlantedBug(.renewsNothing, .calling, seeds: 100),
+    PlantedBug(.trustsTheFastestClock, .calling, seeds: 300),
+    PlantedBug(.forgetsARefusedExpiry, .calling, seeds: 100),
   ]
 }

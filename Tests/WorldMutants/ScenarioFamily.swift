@@ -41,10 +41,13 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
   case slowing
   /// The engines of a sharded store take long, and report their progress.
   case working
+  /// The shipped client code calls a group over a faulty network (`ClientWorld`).
+  case calling
 
   /// Runs one seed, with a mutant or without, and returns the violated safety property.
   package func violation(seed: UInt64, mutant: Mutant?) -> String? {
     Mutant.$current.withValue(mutant) {
+      if self == .calling { return ClientWorld(seed: seed).run().violation }
       // The remainder of a seed chooses the faults, and even seeds have many tables.
       let offsets: [Self: UInt64] = [
         .granting: 1, .lasting: 6 * seed, .ailing: 6 * seed + 6, .reporting: seed % 6, .losing: 3,
@@ -124,7 +127,7 @@ package enum ScenarioFamily: String, Sendable, CaseIterable {
       set(.rare, .wipe, .partition, .crashOfAll)
     case .slowing: scenario.slowDown()
     case .maintaining, .granting, .lasting, .reporting, .losing, .restoring, .ailing, .filling,
-      .working:
+      .working, .calling:
       break
     }
     return scenario
