@@ -164,6 +164,14 @@ struct ObservationTests {
     #expect(first.map(words) == "a=-3 b=0 c=3")
   }
 
+  @Test("A range that is deleted beside the pages takes only its own keys out of a listing")
+  func deletedRange() async throws {
+    let plane = RestlessPlane()
+    for key in ["a", "r1", "r2", "r3"] { try await plane.put(0, at: key, in: numbers) }
+    let first = try await plane.observe(numbers).first { _ in true }
+    #expect(first?.map(\.key) == ["a", "c", "r1", "r3"])
+  }
+
   @Test("A listing that outlasts the kept changes is read once, and its watch goes on")
   func longListing() async throws {
     let plane = ForgetfulPlane(keeping: 2)
@@ -234,6 +242,7 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
         // Starting again after each of these would never end.
         try edit.deleteAll(from: Keyspace<Int>("n/a"))
         try edit.deleteAll(from: Keyspace<Int>("n/b/"))
+        try edit.deleteAll(from: numbers, after: "r1", before: "r3")
       } else {
         // This plane has no feed, which would name the keys of a deleted prefix.
         try edit.delete("b/1", from: numbers)

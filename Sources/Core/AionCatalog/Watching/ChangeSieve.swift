@@ -56,13 +56,21 @@ package struct ChangeSieve: Sendable {
     return state?.effects.draft.summary.topics
   }
 
-  func likelyTopics(of change: Change) -> [ChangeSummary.Topic] {
+  private func likelyTopics(of change: Change) -> [ChangeSummary.Topic] {
+    likelyEffects(of: change).map(\.topic)
+  }
+
+  /// Each topic with the command that has it.
+  func likelyEffects(of change: Change) -> [(command: Command, topic: ChangeSummary.Topic)] {
     // A batch that `applyOnce` has skipped has the outcome of the earlier one.
     guard (try? change.outcome.get())?.index == change.index else { return [] }
-    return change.batch.commands.enumerated().flatMap { place, command -> [ChangeSummary.Topic] in
-      guard let outcome = change.outcome.ofCommand(at: place) else { return [] }
-      return interest.filters.compactMap { command.likelyTopic(for: $0, outcome: outcome) }
+    var effects: [(command: Command, topic: ChangeSummary.Topic)] = []
+    for (place, command) in change.batch.commands.enumerated() {
+      guard let outcome = change.outcome.ofCommand(at: place) else { continue }
+      let topics = interest.filters.compactMap { command.likelyTopic(for: $0, outcome: outcome) }
+      for topic in topics { effects.append((command, topic)) }
     }
+    return effects
   }
 }
 

@@ -21,9 +21,9 @@ package struct ListingChanges: Sendable {
 
   private let prefix: MetadataKey
   private(set) var through: LogIndex
-  /// They come after the deletions of `deletedPrefixes`.
+  /// They come after the deletions of `deletedRanges`.
   package private(set) var edits = OrderedTree<MetadataKey, LastEdit>()
-  private(set) var deletedPrefixes: Set<[UInt8]> = []
+  private var deletedRanges: Set<MetadataRange> = []
 
   init(under prefix: MetadataKey, after index: LogIndex) {
     self.prefix = prefix
@@ -32,17 +32,21 @@ package struct ListingChanges: Sendable {
 
   /// Whether a page's entry with this key is still in force.
   package func leavesAlone(_ key: [UInt8]) -> Bool {
-    guard !edits.isEmpty || !deletedPrefixes.isEmpty else { return true }
-    return edits[stored(key)] == nil && !deletedPrefixes.contains { key.starts(with: $0) }
+    guard !edits.isEmpty || !deletedRanges.isEmpty else { return true }
+    let key = stored(key)
+    return edits[key] == nil && !deletedRanges.contains { $0.contains(key) }
   }
 
   /// - Throws: `compacted` after a drop or an undrop, whose keys the change does not name.
   mutating func add(_ page: ChangePage) throws(ClusterError) {
     let sieve = ChangeSieve(.entries(prefix: prefix.bytes, prefix.database))
     for change in page.changes {
-      for topic in sieve.likelyTopics(of: change) {
+      for (command, topic) in sieve.likelyEffects(of: change) {
         if case .entry(let key, let value, prefix.database) = topic {
           set(key, to: value, at: change.index)
+        } else if case .writes(.deleteRange(let range)) = command.keys {
+          // Its topic has the prefix that its bounds share, which has further keys.
+          deleteAll(in: range)
         } else if case .manyEntries(prefix.database, let deleted) = topic {
           guard !deleted.isEmpty else {
             throw .compacted(asked: change.index, oldest: change.index.next)
@@ -75,13 +79,17 @@ package struct ListingChanges: Sendable {
   }
 
   mutating func deleteAll(under deleted: [UInt8]) {
-    guard deleted.starts(with: prefix.bytes) || prefix.bytes.starts(with: deleted) else { return }
-    deletedPrefixes.insert(deleted)
-    edits.removeAll(under: stored(deleted))
+    deleteAll(in: MetadataRange(under: stored(deleted)))
+  }
+
+  private mutating func deleteAll(in range: MetadataRange) {
+    guard range.overlaps(MetadataRange(under: prefix)) else { return }
+    deletedRanges.insert(range)
+    edits.removeAll(in: range)
   }
 
   func apply(to entries: inout MetadataFollower.Entries) {
-    for deleted in deletedPrefixes { entries.removeAll(under: stored(deleted)) }
+    for range in deletedRanges { entries.removeAll(in: range) }
     for (key, edit) in edits.elements {
       entries.set(key.bytes, in: key.database, to: edit.value, at: edit.index)
     }
@@ -97,8 +105,8 @@ package struct ListingChanges: Sendable {
 }
 
 extension OrderedTree where Key == MetadataKey {
-  fileprivate mutating func removeAll(under prefix: MetadataKey) {
-    let run = elements(under: prefix)
+  fileprivate mutating func removeAll(in range: MetadataRange) {
+    let run = elements(in: range)
     guard let first = run.first?.key, let last = run.last?.key else { return }
     removeAll(in: first...last) { _ in }
   }
