@@ -44,11 +44,13 @@ struct RepositoryTests {
     report(rule.findings(inPage: page, text: text))
   }
 
-  @Test("Every claim of granted leadership has tests, and they exist")
-  func leadershipClaims() throws {
+  @Test(
+    "Every claim has tests, and they exist",
+    arguments: ["Granted leadership", "Transactions, settling, holds and expiry"])
+  func claims(chapter: String) throws {
     let page = "Docs/Internals/Safety.md"
     let rule = NamedTestRule(tests: try tests)
-    let text = try section("Granted leadership", of: page)
+    let text = try section(chapter, of: page)
     let rows = rule.rows(inPage: text)
     #expect(rows.count > 10 && rows.allSatisfy { !$0.tests.isEmpty })
     report(rule.findings(inPage: page, text: text))
