@@ -62,7 +62,10 @@ struct SingleFaultTests {
   @Test("So may a whole folder, for a repair and for an opening", arguments: ["log", "snapshots"])
   func lostFolder(name: String) async throws {
     let folder = try DataFolder()
-    let plane = try await folder.open(Self.small)
+    // With its history, the log would not need the snapshots.
+    var configuration = Self.small
+    configuration.historySize = .zero
+    let plane = try await folder.open(configuration)
     try await write(to: plane, compactions: 2)
     try FileManager.default.removeItem(at: folder.url(name))
     let reader = try DirectoryReader(at: folder.path)

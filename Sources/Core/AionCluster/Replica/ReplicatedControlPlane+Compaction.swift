@@ -2,7 +2,8 @@ public import AionModel
 
 extension ReplicatedControlPlane {
   /// Writes a snapshot with everything that is applied, and deletes the part of the log that is no
-  /// longer needed. Writes continue meanwhile. The history stays unless it is damaged.
+  /// longer needed. Writes continue meanwhile. The default history stays unless it is damaged, or
+  /// larger than both 64 MiB and twice the snapshot.
   ///
   /// - Parameter erasingHistory: Whether to delete all older log and snapshots, whatever the
   ///   settings of the history say. No earlier change can then be looked up or undone, and a watch

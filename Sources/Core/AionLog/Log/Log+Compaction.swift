@@ -63,9 +63,14 @@ extension Log {
     return fallback.size < snapshotSize + Self.smallestGain ? .smallFallback : nil
   }
 
-  /// Whether recent changes can be replayed only with these files, and the allowance has room.
+  /// Whoever compacts wants space. So a recent history stays only up to this size, or up to twice
+  /// that of the snapshot.
+  private static var modestHistory: ByteCount { .mebibytes(64) }
+
+  /// Whether recent changes can be replayed only with these files, and they are worth their room.
   private func isRecentHistory(_ fallback: Fallback) -> Bool {
     guard limits.recentHistory != nil, let allowance = historyAllowance,
+      fallback.size <= max(Self.modestHistory, snapshotSize + snapshotSize),
       let time = try? snapshots.read(at: snapshotIndex).description.createdAt,
       !isBeforeRecentHistory(time)
     else { return false }

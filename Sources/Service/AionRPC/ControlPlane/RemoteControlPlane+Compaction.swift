@@ -1,8 +1,8 @@
 public import AionModel
 
 extension RemoteControlPlane {
-  /// Makes every member write a snapshot, and delete the log that it no longer needs. The history
-  /// stays unless it is damaged.
+  /// Makes every member write a snapshot, and delete the log that it no longer needs. The default
+  /// history stays unless it is damaged, or larger than both 64 MiB and twice the snapshot.
   ///
   /// - Parameter erasingHistory: Whether to delete all older log and snapshots, whatever the
   ///   settings of the history say. No earlier change can then be looked up or undone, and a watch
