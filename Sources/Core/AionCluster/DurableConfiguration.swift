@@ -59,6 +59,10 @@ public struct DurableConfiguration: Hashable, Sendable {
   /// The backups that the control plane saves by itself while it is open; nil for none.
   public var backups: BackupSchedule?
 
+  /// For a tool that writes to another program's directory: no old file is deleted, even on a full
+  /// disk. Only that program knows how much history it wants.
+  package var keepsAllFiles = false
+
   // Only for `DurableControlPlane`. A server has these in its own configuration.
 
   /// The feature level that no write may raise the directory above, so that an earlier release can

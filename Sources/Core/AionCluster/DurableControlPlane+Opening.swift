@@ -84,6 +84,7 @@ extension DurableConfiguration {
   var nodeOptions: NodeOptions {
     var limits = LogLimits(segmentSize: segmentSize, preallocation: preallocation)
     (limits.historySize, limits.historyTime) = (historySize, historyTime)
+    limits.keepsAllFiles = keepsAllFiles
     if chosenHistorySize == nil { limits.recentHistory = historyTime }
     var options = NodeOptions(log: limits, snapshotAfter: snapshotAfter, keptEntries: keptEntries)
     options.isMoved = isMoved

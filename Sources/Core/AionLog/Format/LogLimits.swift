@@ -26,6 +26,8 @@ package struct LogLimits: Hashable, Sendable {
   /// In place of those two: the time within which every change can be replayed, as far as the
   /// `HistoryAllowance` has room.
   package var recentHistory: Duration?
+  /// Whether no old file is removed unasked, even on a full disk.
+  package var keepsAllFiles = false
   /// The number of recoveries whose damaged files are kept.
   package var keptRecoveries = 3
 

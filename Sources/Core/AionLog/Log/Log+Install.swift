@@ -55,6 +55,7 @@ extension Log {
   ///
   /// - Parameter before: The newest snapshot before the installed one.
   package func removeSuperseded(after before: LogIndex) throws(LogFault) {
+    guard !limits.keepsAllFiles else { return }
     guard keepsHistory else { return try removeSuperseded() }
     guard superseded == nil else { return }
     let history = LogHistory(of: self).snapshots

@@ -12,6 +12,7 @@ extension Log {
     snapshotIndex = index
     // The new snapshot may have replaced a damaged one of the same index.
     damagedSnapshots.removeAll { $0 == index }
+    guard !limits.keepsAllFiles else { return }
     let history = LogHistory(of: self).snapshots
     try snapshots.removeOlder(than: index, damaged: damagedSnapshots, keeping: pinned + history)
   }
@@ -25,6 +26,7 @@ extension Log {
   /// - Returns: the names of the removed segments.
   @discardableResult
   package func removeSegments(below index: LogIndex) throws(LogFault) -> [String] {
+    guard !limits.keepsAllFiles else { return [] }
     let unneeded = removableSegments.prefix {
       $0.last.index < index && $0.last.index <= snapshotIndex
     }
@@ -68,7 +70,7 @@ extension Log {
   private func removeFiles(
     before start: LogIndex, keeping kept: [LogIndex]
   ) throws(LogFault) -> Bool {
-    guard start > .zero else { return false }
+    guard start > .zero, !limits.keepsAllFiles else { return false }
     let hasSnapshots = try snapshots.indexes().contains { $0 < start && !kept.contains($0) }
     if hasSnapshots {
       try snapshots.removeOlder(than: snapshotIndex, damaged: damagedSnapshots, keeping: kept)

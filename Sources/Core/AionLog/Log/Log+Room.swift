@@ -31,7 +31,7 @@ extension Log {
   ///
   /// - Returns: Whether anything was removed.
   package func removeOldFiles() -> Bool {
-    guard isSound, superseded == nil else { return false }
+    guard isSound, superseded == nil, !limits.keepsAllFiles else { return false }
     if removeHistory() { return true }
     if last.index == snapshotIndex { rotateEarly() }
     let old = fallback(before: snapshotIndex)
