@@ -43,7 +43,8 @@ struct DirectoryReaderTests {
     let error = #expect(throws: ClusterError.self) { try cut.state() }
     #expect(error?.sqlState == "XX001")
     #expect(throws: ClusterError.self) { try cut.forEachEntry { _ in } }
-    try folder.flip(newest, at: 200)
+    let end = try #require(folder.contents()[newest]?.lastIndex { $0 != 0 })
+    try folder.flip(newest, at: end - 20)
     #expect(throws: ClusterError.self) { try reader.forEachEntry { _ in } }
     let verification = try reader.verify()
     #expect(verification.findings.map { $0.hasPrefix(newest) } == [true])

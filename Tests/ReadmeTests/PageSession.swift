@@ -33,9 +33,10 @@ struct PageSession {
     }
   }
 
-  /// Without times, the cluster's id, and the sizes that vary with how those compress.
+  /// Without times, the cluster's id, the program that has written, and the sizes that vary with
+  /// how those compress.
   private static func stable(_ text: String) -> [Substring] {
-    text.replacing(
+    text.replacing(/\*\S*\[\d+\]|[\w.-]+\[\d+\]/, with: "*").replacing(
       /\d{4}-[\d-]+T[\d:.]+Z|\b[0-9a-f]{32}\b|\b\d{13,}\b|\b\d+ B\b|\b\d\.\d\b/, with: "*"
     )
     .split(whereSeparator: \.isWhitespace)

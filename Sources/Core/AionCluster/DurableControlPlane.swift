@@ -61,6 +61,8 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   private let seenLevel = Atomic<UInt32>(0)
   private let expirer: Expirer
   private let numbers = NumberBlocks()
+  /// The author of the writes that name none.
+  private let program: ChangeOrigin
 
   /// Returns once the keys are gone that have expired while the directory was closed.
   init(
@@ -69,6 +71,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   ) async {
     self.fault = fault
     expirer = Expirer(of: LoneExpiry(replica), by: clock)
+    program = clock.standsStill ? .ofSimulatedProgram : .ofThisProgram
     losses = LossGate(of: replica.catalog, before: replica.queue)
     directoryMark =
       simulatedMark
@@ -159,7 +162,7 @@ extension DurableControlPlane {
     do throws(ClusterError) {
       if losses.isFor(batch) { return try await writeThroughGate(hidingKeys(of: batch)) }
       if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
-      return try await queue.propose(batch, unsettled: unsettled)
+      return try await queue.propose(batch, by: program, unsettled: unsettled)
     } catch {
       throw error.forEmbedder
     }
@@ -168,7 +171,7 @@ extension DurableControlPlane {
   @inline(never)
   private func writeThroughGate(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
-    return try await losses.propose(batch, unsettled: unsettled)
+    return try await losses.propose(batch.completing(origin: program), unsettled: unsettled)
   }
 
   private func hidingKeys(of batch: CommandBatch) -> CommandBatch {
@@ -214,7 +217,7 @@ extension DurableControlPlane {
   private func writeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
     guard let runner else { preconditionFailure("a lone member has a runner to share") }
     let meetsGate = losses.isFor(batch)
-    let batch = expirer.timed(meetsGate ? hidingKeys(of: batch) : batch)
+    let batch = expirer.timed(meetsGate ? hidingKeys(of: batch) : batch).completing(origin: program)
     do throws(ClusterError) {
       if let level = try missingLevel(for: batch) {
         _ = try runner.propose(
@@ -307,8 +310,8 @@ extension DurableControlPlane {
 extension DurableControlPlane {
   /// Writes a snapshot with everything that is applied, and deletes the part of the log that is no
   /// longer needed. That also removes damage which the opening has worked around. Writes continue
-  /// meanwhile. The history stays unless it is damaged. An event says which old files were kept,
-  /// and why.
+  /// meanwhile. The default history stays unless it is damaged, or larger than both 64 MiB and
+  /// twice the snapshot. An event says which old files were kept, and why.
   ///
   /// - Parameter erasingHistory: Whether to delete all older log and snapshots, whatever the
   ///   settings of the history say. No earlier change can then be looked up or undone, and a watch

@@ -304,6 +304,7 @@ struct RefusalTextTests {
     "AionCatalog/Backup/CatalogBackup.swift",
     "AionCatalog/Backup/ClusterSnapshot+Refounding.swift",
     "AionCatalog/Backup/DatabaseRestoration.swift",
+    "AionCatalog/Commands/ChangeOrigin.swift",
     "AionCatalog/Commands/Metadata/SetMetadataRoom.swift",
     "AionCatalog/Watching/LogOfClient.swift", "AionCatalog/Watching/MetadataFollower.swift",
     "AionCatalog/Encoding/ClusterError+Decoding.swift",

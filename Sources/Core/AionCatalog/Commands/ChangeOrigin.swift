@@ -1,6 +1,7 @@
 // aion.v1.ChangeOrigin (Docs/schema/aion/v1/command.proto)
 
 public import AionModel
+import AionText
 import AionWire
 
 /// The author and the reason of a change, for readers of the log. It is not part of the state and
@@ -8,7 +9,7 @@ import AionWire
 ///
 /// It is stored in encoded form, because it is seldom read.
 public struct ChangeOrigin: Hashable, Sendable {
-  /// A client, as the server identified it.
+  /// Who has made a change: a client as the server identified it, and the name that it gave.
   public struct Author: Hashable, Sendable, CustomStringConvertible {
     /// The client's role: `reader`, `writer` or `admin`.
     public var role: String
@@ -17,21 +18,35 @@ public struct ChangeOrigin: Hashable, Sendable {
     /// The client's network address, without the port.
     public var address: String
 
-    public init(role: String, credential: String, address: String) {
+    /// The name of `writing(as:because:_:)`, which nobody checks. An embedded write without one
+    /// has the program and its process id, such as `billing[812]`.
+    public var name: String
+
+    /// Empty parts are unknown.
+    public init(
+      role: String = "", credential: String = "", address: String = "", name: String = ""
+    ) {
+      self.name = name
       self.role = role
       self.credential = credential
       self.address = address
     }
 
-    /// The role, the credential and the address, separated by commas.
+    /// The role, the credential, the address and the name, separated by commas. A client's name
+    /// comes last and in quotation marks, so that it cannot pass for a credential.
     public var description: String {
-      [role, credential, address.isEmpty ? "" : "from \(address)"].filter { !$0.isEmpty }
+      let checked = [role, credential, address.isEmpty ? "" : "from \(address)"]
+        .filter { !$0.isEmpty }
+      guard !checked.isEmpty else { return name.shown }
+      return (checked + (name.isEmpty ? [] : ["as \(JSONValue.text(name.shown))"]))
         .joined(separator: ", ")
     }
   }
 
   /// The maximum length of a cause, in UTF-8.
   public static let causeLimit = ByteCount.kibibytes(32)
+
+  private static let nameLimit = ByteCount(256)
 
   let encoded: [UInt8]
 
@@ -43,6 +58,7 @@ public struct ChangeOrigin: Hashable, Sendable {
       writer.string(3, author.address)
     }
     if let cause { writer.string(4, cause) }
+    if let author { writer.string(5, author.name) }
     encoded = writer.take()
   }
 
@@ -59,11 +75,12 @@ public struct ChangeOrigin: Hashable, Sendable {
 
   init(encoded: [UInt8]) { self.encoded = encoded }
 
-  /// The client that made the change. It is nil if the control plane made the change, or a process
-  /// that embeds the control plane.
+  /// The client or the program that made the change; nil if the control plane made it. Release
+  /// 0.7.0 records none for an embedded write.
   public var author: Author? {
-    let author = Author(role: text(1) ?? "", credential: text(2) ?? "", address: text(3) ?? "")
-    return author.description.isEmpty ? nil : author
+    let author = Author(
+      role: text(1) ?? "", credential: text(2) ?? "", address: text(3) ?? "", name: text(5) ?? "")
+    return author == Author() ? nil : author
   }
 
   /// The reason that a person or a planner gave.
@@ -103,6 +120,31 @@ public struct ChangeOrigin: Hashable, Sendable {
       kept += "\(line)\n"
     }
     return ChangeOrigin(author: author, cause: kept.isEmpty ? cause : kept + request)
+  }
+
+  /// The same origin, with the author and the cause of the other where it has none.
+  package func completed(by other: ChangeOrigin?) -> ChangeOrigin {
+    ChangeOrigin(author: author ?? other?.author, cause: cause ?? other?.cause)
+  }
+
+  /// The origin that a server records: this checked author, with a client's name and cause.
+  package func adding(claimsOf claimed: ChangeOrigin) -> ChangeOrigin {
+    var author = author ?? Author()
+    author.name = claimed.text(5) ?? ""
+    return ChangeOrigin(author: author, cause: claimed.cause)
+  }
+
+  package func checkLengths() throws(ClusterError) {
+    try Self.check(cause, as: "a cause", atMost: Self.causeLimit)
+    try Self.check(text(5), as: "the name of an author", atMost: Self.nameLimit)
+  }
+
+  private static func check(
+    _ text: String?, as noun: String, atMost limit: ByteCount
+  ) throws(ClusterError) {
+    guard let length = text?.utf8.count, length > limit.bytes else { return }
+    throw .other(
+      sqlState: "54000", message: "\(noun) may take \(limit), this one takes \(ByteCount(length))")
   }
 
   /// nil if the field is missing or the bytes cannot be decoded.

@@ -14,8 +14,8 @@ public struct CommandBatch: Hashable, Sendable {
   /// Whether it may destroy rows as a side effect, as a new table does that takes the id of a kept
   /// one. Without it, such a batch is refused before the log (`Refusals.unacceptedLoss`).
   public var acceptsLoss = false
-  /// The author and the reason of the change, as far as they are known. A server sets the author
-  /// itself.
+  /// The author and the reason of the change, as far as they are known. A server sets the author's
+  /// role, credential and address itself.
   public var origin: ChangeOrigin?
 
   /// A batch without an origin. It is refused if a given version or epoch is not the current one.
@@ -31,6 +31,13 @@ public struct CommandBatch: Hashable, Sendable {
 
   /// A batch of one command, without preconditions.
   public init(_ command: Command) { self.init([command]) }
+
+  /// The same batch, with that origin's author and cause where it has none.
+  package func completing(origin other: ChangeOrigin) -> CommandBatch {
+    var completed = self
+    completed.origin = origin?.completed(by: other) ?? other
+    return completed
+  }
 
   /// The highest feature levels that any of the commands needs.
   @inlinable

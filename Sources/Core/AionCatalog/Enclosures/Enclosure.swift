@@ -1,6 +1,6 @@
 package import AionModel
 
-/// The transactions and holds inside which a task runs.
+/// The transactions and holds inside which a task runs, and the author that it has named.
 ///
 /// The closure of `atomically` and the body of `whileHolding` can still reach their control plane,
 /// also in a function that knows nothing of them. So the task carries them along, and each control
@@ -13,6 +13,9 @@ package struct Enclosure: Sendable {
   private var transactions: [(plane: PlaneIdentity, transaction: any EnclosingTransaction)] = []
   /// The outermost first.
   private var holds: [(plane: PlaneIdentity, fence: Fence)] = []
+
+  /// The outermost first.
+  private var origins: [(plane: PlaneIdentity, origin: ChangeOrigin)] = []
 
   package init() {}
 
@@ -28,6 +31,16 @@ package struct Enclosure: Sendable {
     var inner = self
     inner.holds.append((plane, fence))
     return inner
+  }
+
+  func adding(_ origin: ChangeOrigin, on plane: PlaneIdentity) -> Self {
+    var inner = self
+    inner.origins.append((plane, origin.completed(by: self.origin(on: plane))))
+    return inner
+  }
+
+  fileprivate func origin(on plane: PlaneIdentity) -> ChangeOrigin? {
+    origins.last { $0.plane.mayLead(to: plane) }?.origin
   }
 
   package func withoutTransactions(on plane: PlaneIdentity) -> Self {
@@ -78,17 +91,24 @@ extension CommandProposer {
     return enclosure.transaction(on: identity)
   }
 
+  /// That of the innermost `writing(as:because:_:)` on this control plane.
+  package var enclosingOrigin: ChangeOrigin? { Enclosure.current?.origin(on: identity) }
+
   /// Every control plane that has a log, or a connection to one, passes its writes through here.
   ///
-  /// - Returns: What to write in place of the batch; nil outside a hold.
-  /// - Throws: `Refusals.writeInTransaction`.
+  /// - Returns: What to write in place of the batch; nil if no hold or author applies to it.
+  /// - Throws: `Refusals.writeInTransaction`; 54000 if the author or the reason is too long.
   @inline(never)
   package func fence(_ batch: CommandBatch) throws(ClusterError) -> FencedBatch? {
     guard let enclosure = Enclosure.current, !batch.isOfLibrary else { return nil }
     let identity = identity
     try enclosure.refuseWrite(on: identity, with: batch.refusalInTransaction)
     let fences = enclosure.fences(on: identity)
-    return fences.isEmpty ? nil : FencedBatch(batch, by: fences)
+    guard let origin = enclosure.origin(on: identity) else {
+      return fences.isEmpty ? nil : FencedBatch(batch, by: fences)
+    }
+    try origin.checkLengths()
+    return FencedBatch(batch.completing(origin: origin), by: fences)
   }
 }
 

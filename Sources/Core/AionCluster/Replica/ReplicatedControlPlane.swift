@@ -159,8 +159,14 @@ extension ReplicatedControlPlane {
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     do throws(ClusterError) {
-      guard let fenced = try fence(batch) else { return try await proposeAsItIs(batch) }
-      return try await fenced.propose { own throws(ClusterError) in try await proposeAsItIs(own) }
+      // The batches of clients and of planners come with their origins.
+      let program = batch.origin == nil ? ChangeOrigin.ofThisProgram : nil
+      guard let fenced = try fence(batch) else {
+        return try await proposeAsItIs(program.map(batch.completing) ?? batch)
+      }
+      return try await fenced.propose { own throws(ClusterError) in
+        try await proposeAsItIs(program.map(own.completing) ?? own)
+      }
     } catch {
       throw error.withAdviceOnRoom
     }

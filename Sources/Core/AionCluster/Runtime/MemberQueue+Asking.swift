@@ -5,13 +5,15 @@ import AionNode
 extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberRequest> {
   /// Queues a write for the member, and waits for the outcome.
   ///
-  /// - Parameter unsettled: Has the write from the cancellation of its task until its outcome.
+  /// - Parameters:
+  ///   - origin: Completes that of the batch.
+  ///   - unsettled: Has the write from the cancellation of its task until its outcome.
   /// - Throws: The error that the member answers; `limitExceeded`, `busy`, `closed`, `cancelled`.
   @inline(__always)
   nonisolated(nonsending) func propose(
-    _ batch: CommandBatch, unsettled: UnsettledWrites
+    _ batch: CommandBatch, by origin: ChangeOrigin? = nil, unsettled: UnsettledWrites
   ) async throws(ClusterError) -> Applied {
-    let (caller, encoded) = try begin(batch)
+    let (caller, encoded) = try begin(batch, by: origin)
     // So this task frees the bytes, and its next write gets the same memory.
     defer { extendLifetime(encoded) }
     do throws(ClusterError) { return try await caller.wait() } catch {
@@ -24,9 +26,12 @@ extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberReque
 
   // Never inlined: every waiting task would hold the memory that it needs.
   @inline(never)
-  private func begin(_ batch: CommandBatch) throws(ClusterError) -> (Waiter<Applied>, [UInt8]) {
+  private func begin(
+    _ batch: CommandBatch, by origin: ChangeOrigin?
+  ) throws(ClusterError) -> (Waiter<Applied>, [UInt8]) {
     if Task.isCancelled { throw .cancelled }
-    let (submission, caller) = (Submission(batch), Waiter<Applied>())
+    let submission = Submission(origin.map(batch.completing) ?? batch)
+    let caller = Waiter<Applied>()
     try propose(submission, from: caller)
     return (caller, submission.encoded)
   }

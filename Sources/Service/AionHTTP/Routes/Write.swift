@@ -100,12 +100,15 @@ extension Route {
       let version: CatalogVersion? = try fields.take("expectedCatalogVersion", .id)
       let epoch: PlacementEpoch? = try fields.take("expectedPlacementEpoch", .id)
       let cause = try fields.take("cause", .text, "The log keeps it.")
+      let name = try fields.take("author", .text, "The log keeps it beside the credential.")
       let acceptsLoss = try fields.take("acceptLoss", .flag, "Allow a loss of rows.") == true
       return { call in
         var batch = CommandBatch(
           call.once.map { [.applyOnce(key: $0.key, fingerprint: $0.fingerprint)] } ?? [],
           expecting: version, placementEpoch: epoch)
-        batch.origin = cause.map { ChangeOrigin(cause: $0) }
+        if name != nil || cause != nil {
+          batch.origin = ChangeOrigin(author: name.map { .init(name: $0) }, cause: cause)
+        }
         batch.acceptsLoss = acceptsLoss
         var drafted = DraftBatch(batch)
         for draft in drafts { try await draft(call, &drafted) }

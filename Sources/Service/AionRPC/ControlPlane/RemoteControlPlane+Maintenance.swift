@@ -13,7 +13,7 @@ extension RemoteControlPlane {
   public func maintain(
     _ database: DatabaseID, isDryRun: Bool = false
   ) async throws(ClusterError) -> [MaintenanceStep] {
-    try await maintain(database, isDryRun: isDryRun, because: cause)
+    try await maintain(database, isDryRun: isDryRun, because: enclosingOrigin?.cause ?? cause)
   }
 
   /// The same with a reason, which the log records beside those of the planners.

@@ -162,7 +162,7 @@ extension RemoteControlPlane {
   /// The batch with this control plane's cause, unless it has its own, and with the stamp.
   private func completed(_ batch: CommandBatch, with stamp: SessionStamp?) -> CommandBatch {
     var batch = batch
-    if let cause, batch.origin?.cause == nil { batch.origin = ChangeOrigin(cause: cause) }
+    if let cause { batch = batch.completing(origin: ChangeOrigin(cause: cause)) }
     batch.stamp = stamp
     return batch
   }

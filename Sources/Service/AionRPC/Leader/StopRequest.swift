@@ -21,7 +21,7 @@ package struct StopRequest: ElectorRequest, Hashable {
   package func answer(
     by leader: some LeaderService, for client: ClientIdentity
   ) async throws(ClusterError) {
-    if let cause { try checkLength(ofCause: cause) }
+    try ChangeOrigin(cause: cause).checkLengths()
     try await leader.reserveStop(self, by: client.origin.author)
   }
 

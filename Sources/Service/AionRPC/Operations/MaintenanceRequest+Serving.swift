@@ -16,7 +16,7 @@ extension MaintenanceRequest: FurtherRequest {
   package func serve(
     by service: some ControlPlaneService, for client: ClientIdentity, through items: ItemStream
   ) async throws(ClusterError) -> OperationAnswer {
-    if let cause { try checkLength(ofCause: cause) }
+    try ChangeOrigin(cause: cause).checkLengths()
     var signed = self
     signed.author = client.origin.author
     let pages = StepPages(items)

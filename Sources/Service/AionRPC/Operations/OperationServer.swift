@@ -248,7 +248,7 @@ extension ClusterSnapshot {
 }
 
 extension CommandBatch {
-  /// The batch with the client's verified identity as its author, whatever the batch itself says.
+  /// The batch with the client's verified identity as its author. Only its name is its own.
   package func signed(by client: ClientIdentity) throws(ClusterError) -> CommandBatch {
     if let command = commands.first(where: { $0.proposer == .leader }) {
       throw Refusals.invalidArgument(
@@ -256,19 +256,11 @@ extension CommandBatch {
     }
     var signed = self
     signed.origin = client.origin
-    guard let cause = origin?.cause else { return signed }
-    try checkLength(ofCause: cause)
-    signed.origin = ChangeOrigin(author: client.origin.author, cause: cause)
+    guard let origin else { return signed }
+    try origin.checkLengths()
+    signed.origin = client.origin.adding(claimsOf: origin)
     return signed
   }
-}
-
-func checkLength(ofCause cause: String) throws(ClusterError) {
-  guard cause.utf8.count > ChangeOrigin.causeLimit.bytes else { return }
-  throw .other(
-    sqlState: "54000",
-    message: "a cause may take \(ChangeOrigin.causeLimit), this one takes "
-      + "\(ByteCount(cause.utf8.count))")
 }
 
 /// Why a request is not served as an operation.

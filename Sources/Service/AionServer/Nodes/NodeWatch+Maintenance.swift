@@ -39,7 +39,8 @@ extension NodeWatch {
       followingPrimary: primary.node, term: primary.timeline)
     guard !steps.isEmpty else { return }
     // The next pass takes the rest, and repeats an entry that has failed.
-    let batch = CommandBatch(Array(steps.prefix(Limits.commandsPerBatch)))
+    var batch = CommandBatch(Array(steps.prefix(Limits.commandsPerBatch)))
+    batch.origin = ChangeOrigin(cause: "\(primary.node) is the primary")
     do throws(ClusterError) { _ = try await leading.plane.propose(batch) } catch {
       recordFailure(of: batch, error)
     }
