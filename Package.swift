@@ -146,8 +146,8 @@ let programs: [Target] = [
     name: "aionctl",
     dependencies: [
       "AionModel", "AionText", "AionCatalog", "AionLeadership", "AionRPC", "AionPasswords",
-      "AionOutput", "AionFiles", "AionPlacement", "AionMetadata", argumentParser, asn1, crypto,
-      x509,
+      "AionOutput", "AionFiles", "AionPlacement", "AionMetadata", "AionLog", "AionNode",
+      "AionCluster", "AionInspection", argumentParser, asn1, crypto, x509,
     ]),
   .executableTarget(
     name: "aionlog-cli",
@@ -415,7 +415,7 @@ let tests: [Target] = [
     name: "AionInspectionTests",
     dependencies: [
       "AionModel", "AionRaft", "AionCatalog", "AionLog", "AionNode", "AionCluster", "AionText",
-      "AionInspection",
+      "AionInspection", "AionMetadata",
     ]),
   .testTarget(
     name: "ReadmeTests",

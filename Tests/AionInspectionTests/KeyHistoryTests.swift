@@ -24,9 +24,10 @@ struct KeyHistoryTests {
   }
 
   private func events() throws -> [ObjectEvent] {
+    let range = MetadataRange(only: MetadataKey(database: .cluster, bytes: Array("n".utf8)))
+    var history = try KeyHistory(of: [range], in: try shop.data(), ChangeSelection())
     var events: [ObjectEvent] = []
-    let key = MetadataKey(database: .cluster, bytes: Array("n".utf8))
-    _ = try ObjectHistory(of: [.metadata(key)], in: try shop.data()) { events.append($0) }
+    while let step = try history.next() { events += history.events(of: step) }
     return events
   }
 

@@ -1,4 +1,6 @@
+import AionCatalog
 import AionInspection
+import AionModel
 import AionOutput
 import AionText
 import ArgumentParser
@@ -14,6 +16,7 @@ struct Diff: ParsableCommand {
       Examples:
         aionlog diff /var/lib/aion --between 100000 120000
         aionlog diff /var/lib/aion --between 2h 10m --json
+        aionlog diff /var/lib/aion --between 2h 10m --prefix tenant/
         aionlog diff /backup/a /backup/b
 
       Exit codes: 0 no difference; 1 a difference; 2 corruption, or a state that the directory \
@@ -27,9 +30,18 @@ struct Diff: ParsableCommand {
     parsing: .upToNextOption, help: "Two moments, each an index or a time as for `state --at`.")
   var between: [When] = []
 
+  @Option(help: "With --between: only the keys that begin with this.")
+  var prefix: String?
+
+  @Option(help: "The name or id of the database that those keys belong to. (default: the cluster)")
+  var database: String?
+
   @OptionGroup var format: Format
 
   func validate() throws {
+    if prefix != nil, between.isEmpty { throw ValidationError("--prefix needs --between") }
+    if database != nil, prefix == nil { throw ValidationError("--database needs --prefix") }
+    _ = try prefix.map(KeySelection.bytes)
     switch (directories.count, between.count) {
     case (1, 2), (2, 0): break
     case (1, 0): throw ValidationError("name a second directory, or two moments with --between")
@@ -63,11 +75,33 @@ struct Diff: ParsableCommand {
     var output = Output()
     if !format.isJSON { output.line("from \(states[0].words)\nto   \(states[1].words)") }
     var count = 0
-    states[0].snapshot.forEachChange(to: states[1].snapshot) { change in
+    try forEachChange(from: states[0].snapshot, to: states[1].snapshot) { change in
       count += 1
-      output.line(format.isJSON ? change.fields.description : change.words)
+      output.line(format.isJSON ? change.fields.description : change.words(for: .ofOutput))
     }
     return (count > 0, states.map(\.missingEnd))
+  }
+
+  private func forEachChange(
+    from old: ClusterSnapshot, to new: ClusterSnapshot, _ body: (RecordChange) -> Void
+  ) throws {
+    guard let prefix = try prefix.map(KeySelection.bytes) else {
+      return old.forEachChange(to: new, body)
+    }
+    let ranges = try databases(in: [old, new]).map {
+      MetadataRange(under: MetadataKey(database: $0, bytes: prefix))
+    }
+    for edit in new.edits(in: ranges, since: old) { body(edit.change) }
+  }
+
+  private func databases(in states: [ClusterSnapshot]) throws -> [DatabaseID] {
+    guard let database else { return [.cluster] }
+    if let id = UInt32(database) { return [DatabaseID(id)] }
+    let ids = states.compactMap { $0.database(named: database)?.id }
+    guard !ids.isEmpty else {
+      throw ValidationError("there is no database '\(database.shown)' at either moment")
+    }
+    return ids
   }
 
   private func compareMembers(_ first: DataDirectory, _ second: DataDirectory) throws -> Outcome {

@@ -75,7 +75,8 @@ struct Dump: ParsableCommand {
   @Option(help: "Print at most this number of entries.")
   var limit: Int?
 
-  @Option(help: "Only commands whose author matches: a part of the role, credential or address.")
+  @Option(
+    help: "Only commands whose author matches: a part of the name, role, credential or address.")
   var author: String?
 
   @Flag(help: "Show whether each command was carried out or refused.")
@@ -123,6 +124,7 @@ struct Dump: ParsableCommand {
   private func options(for data: DataDirectory) throws -> EntryDump.Options {
     var options = EntryDump.Options()
     options.form = format.isJSON ? .json : .text
+    options.reader = .ofOutput
     (options.from, options.to) = (LogIndex(from), LogIndex(to ?? .max))
     options.limit = limit ?? .max
     options.hasOutcomes = outcomes

@@ -8,16 +8,20 @@ import ArgumentParser
 struct History: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "history",
-    abstract: "Show every change to one shard, table, node, database, role, policy or key.",
+    abstract: "Show every change to one shard, table, node, database, role, policy, key or prefix.",
     discussion: """
       The output begins with the oldest state in the directory. It includes refused commands, and \
       who made each change and why, if the log says so.
+
+      With --prefix it has a line for each change of each key, and neither the oldest state nor \
+      refusals. At a terminal it shows a key of several parts as link/17 › R&D.
 
       Examples:
         aionlog history /var/lib/aion shard sales/16384/7
         aionlog history /var/lib/aion table sales.orders
         aionlog history /var/lib/aion database sales --json
         aionlog history /var/lib/aion metadata tenant/acme
+        aionlog history /var/lib/aion metadata --prefix tenant/ --since 2h --summary
 
       Exit codes: 0 success; 2 nothing was found, or the directory is corrupt; 64 the command line \
       is wrong.
@@ -63,8 +67,22 @@ struct History: ParsableCommand {
       """)
   var name: String
 
-  @Option(help: "Only changes since this time: 2026-03-01T12:30 in UTC, or 90s, 10m, 2h, 3d ago.")
-  var since: Instant?
+  @Flag(help: "For metadata: all keys that begin with the name.")
+  var prefix = false
+
+  @Option(
+    name: [.long, .customLong("from")],
+    help: "The first entry: an index, a time such as 2026-03-01T12:30 in UTC, or 10m, 2h, 3d ago.")
+  var since: When?
+
+  @Option(name: [.long, .customLong("to")], help: "The last entry: an index or a time.")
+  var until: When?
+
+  @Option(help: "Only changes whose author has these words: a name, role, credential or address.")
+  var author: String?
+
+  @Flag(help: "For metadata: one line for the like changes that an author has made in a row.")
+  var summary = false
 
   @Option(help: "For metadata: the name or id of its database. (default: the cluster)")
   var database: String?
@@ -72,9 +90,11 @@ struct History: ParsableCommand {
   @OptionGroup var format: Format
 
   func validate() throws {
-    if database != nil, "\(kind)" != "metadata" {
-      throw ValidationError("--database is for metadata")
+    let ofKeys = [("--database", database != nil), ("--prefix", prefix), ("--summary", summary)]
+    if "\(kind)" != "metadata", let (option, _) = ofKeys.first(where: \.1) {
+      throw ValidationError("\(option) is for metadata")
     }
+    if let complaint = selection.complaint { throw ValidationError(complaint) }
     switch kind {
     case .shard:
       guard ShardSubject(name) != nil else {
@@ -96,25 +116,87 @@ struct History: ParsableCommand {
     }
   }
 
+  private var selection: ChangeSelection {
+    ChangeSelection(from: since?.moment, through: until?.moment, by: author)
+  }
+
   func run() throws {
     try reportingFaults {
       let data = try DataDirectory.withEntries(at: directory)
-      var lines = 0
-      var output = Output()
-      let history = try ObjectHistory(of: objects(in: data), in: data) { event in
-        lines += 1
-        if let since, event.time ?? .epoch < since.time { return }
-        output.line(
-          format.isJSON ? event.fields.description : event.words.wrapped(to: StandardOutput.width))
-      }
-      output.flush()
-      for remark in history.remarks { StandardError.print("aionlog: \(remark)") }
-      let verdict = report([history.missingEnd])
-      guard lines == 0 else { return history.isDamaged ? .damaged : verdict }
-      StandardError.print(
-        "aionlog: no \(kind) \(quoted(name)) from entry \(history.start) to \(history.end)")
-      return .damaged
+      if case .metadata = kind { return try printKeys(in: data) }
+      return try printObjects(in: data)
     }
+  }
+
+  private func printObjects(in data: DataDirectory) throws -> Verdict {
+    var (selection, isFound) = (selection, false)
+    var output = Output()
+    let history = try ObjectHistory(of: objects(in: data), in: data) { event in
+      isFound = true
+      if selection.accepts(event) { output.line(line(of: event)) }
+    }
+    output.flush()
+    let verdict = verdict(history.remarks, history.missingEnd, isDamaged: history.isDamaged)
+    return isFound ? verdict : nothing("\(kind)", from: history.start, to: history.end)
+  }
+
+  private func printKeys(in data: DataDirectory) throws -> Verdict {
+    let ranges = try (database.map { ids(of: $0, in: data) } ?? [.cluster]).map {
+      let key = MetadataKey(database: $0, bytes: try KeySelection.bytes(of: name))
+      return prefix ? MetadataRange(under: key) : MetadataRange(only: key)
+    }
+    var options = KeyHistory.Options()
+    options.skipsDamage = true
+    options.includesUndecided = true
+    var history = try KeyHistory(of: ranges, in: data, selection, options)
+    let exists = ranges.contains { !history.state.metadataRecords.elements(in: $0).isEmpty }
+    let isChanged = try printChanges(of: ranges, in: &history)
+    let reach = history.isCutShort ? ["the history is shorter; \(history.reach)"] : []
+    let verdict = verdict(reach + history.remarks, history.missingEnd, isDamaged: history.isDamaged)
+    guard !exists, !isChanged else { return verdict }
+    let subject = prefix ? "change of metadata under" : "metadata"
+    let missing = nothing(subject, from: history.start, to: history.state.applied)
+    // A key may well exist that has no selected change.
+    return since == nil && until == nil && author == nil ? missing : verdict
+  }
+
+  /// - Returns: Whether there were any.
+  private func printChanges(of ranges: [MetadataRange], in history: inout KeyHistory) throws -> Bool
+  {
+    var output = Output()
+    if !prefix, !summary, since == nil, author == nil {
+      for event in history.oldestEvents(in: ranges) { output.line(line(of: event)) }
+    }
+    var (bursts, isFound) = (ChangeBursts(), false)
+    while let step = try history.next() {
+      guard step.refusal == nil || !prefix else { continue }
+      isFound = true
+      guard !summary else {
+        bursts.add(step)
+        continue
+      }
+      for event in history.events(of: step) { output.line(line(of: event)) }
+    }
+    for burst in bursts.bursts {
+      output.line(format.isJSON ? burst.fields.description : burst.words(for: .ofOutput))
+    }
+    return isFound
+  }
+
+  private func line(of event: ObjectEvent) -> String {
+    guard !format.isJSON else { return event.fields.description }
+    return event.words(for: .ofOutput, isBrief: prefix).wrapped(to: StandardOutput.width)
+  }
+
+  private func verdict(_ remarks: [String], _ end: MissingEnd?, isDamaged: Bool) -> Verdict {
+    for remark in remarks { StandardError.print("aionlog: \(remark)") }
+    let verdict = report([end])
+    return isDamaged ? .damaged : verdict
+  }
+
+  private func nothing(_ subject: String, from start: LogIndex, to end: LogIndex) -> Verdict {
+    StandardError.print("aionlog: no \(subject) \(quoted(name)) from entry \(start) to \(end)")
+    return .damaged
   }
 
   private func objects(in data: DataDirectory) throws -> [CatalogObject] {
@@ -125,10 +207,7 @@ struct History: ParsableCommand {
     case .node: return [.attributes(try NodeID(name)), .node(try NodeID(name))]
     case .named(let type): return [.named(type, name)]
     case .database: return ids(of: name, in: data).flatMap { [.attachment($0), .database($0)] }
-    case .metadata:
-      return (database.map { ids(of: $0, in: data) } ?? [.cluster]).map {
-        .metadata(MetadataKey(database: $0, bytes: [UInt8](escaped: name) ?? []))
-      }
+    case .metadata: return []
     }
   }
 

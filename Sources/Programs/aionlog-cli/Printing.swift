@@ -1,4 +1,9 @@
+import AionInspection
 import AionOutput
+
+extension Audience {
+  static var ofOutput: Audience { StandardOutput.width == nil ? .program : .person }
+}
 
 /// Standard output, buffered because a dump has millions of lines.
 struct Output: ~Copyable {

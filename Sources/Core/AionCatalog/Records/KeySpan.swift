@@ -13,6 +13,14 @@ package enum KeySpan: Hashable, Sendable {
     }
   }
 
+  package var range: MetadataRange {
+    switch self {
+    case .key(let key): MetadataRange(only: key)
+    case .prefix(let prefix): MetadataRange(under: prefix)
+    case .range(let range): range
+    }
+  }
+
   package func contains(_ key: MetadataKey) -> Bool {
     switch self {
     case .key(let own): key == own

@@ -20,7 +20,7 @@ package struct MetadataRecord: StateRecord {
   package var length: Int { entry.key.count + entry.value.count + Self.overhead }
 
   /// About what an entry costs in memory besides its bytes.
-  static var overhead: Int { 128 }
+  package static var overhead: Int { 128 }
 }
 
 extension MetadataRecord {
@@ -69,6 +69,15 @@ extension MetadataRecord {
   }
 }
 
+extension MetadataRecord {
+  /// Without its expiry.
+  package init(_ entry: MetadataEntry) {
+    self.init(
+      entry: Entry(database: entry.database, key: entry.key, value: entry.value, index: entry.index)
+    )
+  }
+}
+
 extension MetadataRecord.Entry {
   fileprivate init(_ message: MessageFields) throws(WireError) {
     self.init(
@@ -86,8 +95,7 @@ extension MetadataEntry {
   }
 
   func encode(into writer: inout WireWriter) {
-    MetadataRecord(entry: .init(database: database, key: key, value: value, index: index))
-      .encode(into: &writer)
+    MetadataRecord(self).encode(into: &writer)
     if let expiry { writer.message(5) { expiry.encode(into: &$0) } }
   }
 

@@ -100,7 +100,7 @@ package struct DataDirectory: Sendable {
   }
 
   /// Whether no other member is left, also if there were others. That may take a replay of the log.
-  var hasNoOthersLeft: Bool { isAlone || group?.wasLeftAlone(at: path) == true }
+  package var hasNoOthersLeft: Bool { isAlone || group?.wasLeftAlone(at: path) == true }
 
   /// Whether the files are not those that the member wrote last. False if the system does not say.
   var isCopy: Bool { files.looksCopied(by: group, reach) }

@@ -15,6 +15,7 @@ import Dispatch
 package struct EntryDump {
   package struct Options: Sendable {
     package var form = EntryWriter.Form.text
+    package var reader = Audience.program
     package var from = LogIndex.zero
     package var to = LogIndex(.max)
     package var filter = EntryFilter()
@@ -88,6 +89,7 @@ package struct EntryDump {
       options.form, filter: options.filter, pattern: options.pattern, databases: databases,
       members: { data.words(of: $0) })
     writer.marksProposed = replay != nil
+    writer.reader = options.reader
     writers = Array(repeating: writer, count: ProcessInfo.processInfo.activeProcessorCount)
     if options.form == .text {
       emit(Array((EntryWriter.heading(knowsOutcomes: replay != nil) + "\n").utf8))

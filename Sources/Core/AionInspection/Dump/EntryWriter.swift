@@ -16,6 +16,7 @@ package struct EntryWriter: Sendable {
   package var databases: DatabaseNames
   /// Whether commands without a known outcome are marked, because others have one.
   var marksProposed = false
+  var reader = Audience.program
   /// The first to the last written entry with a database that `databases` lacks.
   var unnamed: ClosedRange<LogIndex>?
   private var names = NodeNames()
@@ -134,7 +135,27 @@ extension EntryWriter {
       }
       write(batch, to: &bytes)
       if let outcome = dumped.outcome { bytes.append(text: outcome.suffix) }
+      if isListed(batch) { list(batch.commands, to: &bytes) }
     }
+  }
+
+  /// Whether each of its commands gets a line of its own.
+  private func isListed(_ batch: CommandBatch) -> Bool {
+    reader == .person && batch.commands.count > Audience.commandsPerLine
+  }
+
+  private func list(_ commands: [Command], to bytes: inout [UInt8]) {
+    var words = Words(after: bytes.take())
+    for command in commands {
+      words.add("\n            ")
+      write(command, to: &words)
+    }
+    bytes = words.bytes.take()
+  }
+
+  private func write(_ command: Command, to words: inout Words) {
+    command.write(to: &words)
+    if reader == .person, let parts = command.readableParts { words.add(" (\(parts))") }
   }
 
   private mutating func write(_ batch: CommandBatch, to bytes: inout [UInt8]) {
@@ -150,9 +171,10 @@ extension EntryWriter {
       words.add("; ")
     }
     if batch.commands.isEmpty { words.add("no command") }
-    for place in batch.commands.indices {
+    if isListed(batch) { words.add("\(grouped(batch.commands.count)) commands") }
+    for place in batch.commands.indices where !isListed(batch) {
       if place > 0 { words.add("; ") }
-      batch.commands[place].write(to: &words)
+      write(batch.commands[place], to: &words)
     }
     bytes = words.bytes.take()
     for (id, name) in named(in: batch) {

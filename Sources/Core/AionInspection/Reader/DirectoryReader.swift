@@ -104,11 +104,7 @@ public struct DirectoryReader: Sendable {
   private func replay(before first: LogIndex?) throws -> CommittedReplay {
     let data = try DataDirectory.withEntries(at: path)
     guard let first, first > .zero else {
-      // Where the log has begun again after a snapshot, older entries do not connect.
-      let restart = try data.files.segmentFiles().compactMap(\.header)
-        .last { $0.startsOver && !$0.followsSkip }
-      let start = restart.flatMap { StateReplay(of: data, including: $0.base.index) }
-      return try CommittedReplay(try start ?? StateReplay(oldestOf: data), of: data, skips: false)
+      return try CommittedReplay(try .connected(in: data), of: data, skips: false)
     }
     guard let start = try StateReplay(of: data, upTo: .index(first.previous)) else {
       throw UnknownState(reason: "the log no longer reaches back to entry \(first)")
@@ -116,12 +112,12 @@ public struct DirectoryReader: Sendable {
     return try CommittedReplay(start, of: data, skips: false)
   }
 
-  private static func requireEnd(_ missing: MissingEnd?) throws(ClusterError) {
+  static func requireEnd(_ missing: MissingEnd?) throws(ClusterError) {
     guard let missing, missing.verdict > .torn else { return }
     throw .other(sqlState: "XX001", message: missing.words)
   }
 
-  private static func reading<Answer>(_ body: () throws -> Answer) throws(ClusterError) -> Answer {
+  static func reading<Answer>(_ body: () throws -> Answer) throws(ClusterError) -> Answer {
     do { return try body() } catch LogFault.damaged(let damage) {
       throw .other(sqlState: "XX001", message: "\(damage.place); verify() says what is lost")
     } catch {

@@ -1,3 +1,4 @@
+import AionCatalog
 import AionLog
 import AionModel
 import AionRaft
@@ -11,7 +12,7 @@ struct CommittedReplay {
     /// The next entry. The caller applies it to `replay`, or stops reading.
     case entry(Entry)
     /// `replay` has begun again at a snapshot, which includes these entries.
-    case skipped(ClosedRange<LogIndex>)
+    case skipped(ClosedRange<LogIndex>, after: ClusterSnapshot)
   }
 
   var replay: StateReplay
@@ -80,7 +81,8 @@ struct CommittedReplay {
       if let damage = stream.lastDamage { throw LogFault.damaged(damage) }
       throw UnknownState(reason: "the log lacks \((first...max(first, index)).entryWords)")
     }
+    let earlier = replay.state.snapshot
     (replay, origin) = (later, later.applied)
-    return first <= origin ? .skipped(first...origin) : nil
+    return first <= origin ? .skipped(first...origin, after: earlier) : nil
   }
 }

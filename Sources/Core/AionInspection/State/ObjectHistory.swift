@@ -4,13 +4,12 @@ package import AionModel
 import AionRaft
 import AionWire
 
-/// An object of the catalog whose history is requested.
+/// An object of the catalog whose history is requested. Keys have `KeyHistory`.
 package enum CatalogObject: Sendable {
   case database(DatabaseID)
   case node(NodeID)
   case shard(ShardKey)
   case table(TableKey)
-  case metadata(MetadataKey)
   case named(any NamedRecord.Type, String)
   /// The attributes of a node, and the policy of a database, have records of their own.
   case attributes(NodeID)
@@ -29,7 +28,6 @@ package enum CatalogObject: Sendable {
     case .shard(let key): state.shard(key)
     case .leadership(let key): state.leadershipRecords[key]?.record
     case .table(let key): state.table(key)
-    case .metadata(let key): state.metadataRecords[key]?.record
     case .named(let type, let name): record(type, name)
     case .attributes(let id): state.nodeAttributeRecords[id]?.record
     case .attachment(let id): state.policyAttachments[id]?.record
@@ -40,7 +38,6 @@ package enum CatalogObject: Sendable {
     switch self {
     case .database(let id): command.subjects.changedDatabase == id
     case .named(let type, let name): command.concerns(type, named: name)
-    case .metadata(let key): outcome != .skipped && command.changes(key)
     case .node(let id): command.concerns(id)
     case .shard(let key): command.concerns(key, outcome: outcome)
     case .table(let key): command.concerns(key, outcome: outcome)
@@ -57,7 +54,6 @@ extension CatalogObject {
     switch self {
     case .shard(let key), .leadership(let key): key.database
     case .table(let key): key.database
-    case .metadata(let key): key.database
     case .database, .node, .named, .attributes, .attachment: nil
     }
   }
@@ -66,7 +62,7 @@ extension CatalogObject {
   fileprivate func cause(in batch: CommandBatch) -> String? {
     switch self {
     case .shard(let key), .leadership(let key): batch.origin?.cause(of: key)
-    case .database, .node, .table, .metadata, .named, .attributes, .attachment: batch.origin?.cause
+    case .database, .node, .table, .named, .attributes, .attachment: batch.origin?.cause
     }
   }
 }
@@ -131,10 +127,8 @@ package struct ObjectHistory {
           event.isCommitted = log.firstUndecided == nil
           body(event)
         }
-      case .skipped(let range):
-        remarks.append(
-          "the history skips \(range.entryWords), because the log is not intact there, and "
-            + "continues with the snapshot to entry \(range.upperBound.words)")
+      case .skipped(let range, _):
+        remarks.append(range.remarkOnSkip)
         compare(with: log.replay.state.snapshot, skipped: range, body)
       }
     }
@@ -204,10 +198,9 @@ extension BatchOutcome {
   }
 }
 
-extension Command {
-  fileprivate func changes(_ key: MetadataKey) -> Bool {
-    guard case .writes(let write) = keys else { return false }
-    if case .renew = write { return false }
-    return write.span.contains(key)
+extension ClosedRange<LogIndex> {
+  var remarkOnSkip: String {
+    "the history skips \(entryWords), because the log is not intact there, and continues with "
+      + "the snapshot to entry \(upperBound.words)"
   }
 }

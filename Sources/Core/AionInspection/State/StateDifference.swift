@@ -10,7 +10,19 @@ package struct RecordChange: Sendable {
   package var kind: String { before == nil ? "created" : after == nil ? "removed" : "changed" }
 
   /// The change in words: `changed node a: isLive true → false`.
-  package var words: String {
+  package var words: String { words(for: .program) }
+
+  /// The change of a key shows its values.
+  ///
+  /// - Parameter kind: In place of its own.
+  package func words(as kind: String? = nil, for reader: Audience) -> String {
+    guard let record = (before ?? after) as? MetadataRecord else { return wordsOfFields }
+    let new = before == nil ? nil : after as? MetadataRecord
+    return "\(kind ?? self.kind) \(record.wordsWithValue(for: reader))"
+      + (new.map { " → \($0.valueWords)" } ?? "")
+  }
+
+  private var wordsOfFields: String {
     switch (before, after) {
     case (let before?, let after?):
       let (old, new) = (before.fields, after.fields)

@@ -54,6 +54,15 @@ package struct StateReplay {
         "the log does not begin at its first entry, and there is no snapshot that holds before it")
   }
 
+  /// As `init(oldestOf:)`, for a reader that skips nothing. Where the log has begun again after a
+  /// snapshot, older entries do not connect.
+  static func connected(in data: DataDirectory) throws -> StateReplay {
+    let restart = try data.files.segmentFiles().compactMap(\.header)
+      .last { $0.startsOver && !$0.followsSkip }
+    return try restart.flatMap { StateReplay(of: data, including: $0.base.index) }
+      ?? StateReplay(oldestOf: data)
+  }
+
   /// Begins with the oldest intact snapshot that includes the entry `index`; nil if there is none.
   init?(of data: DataDirectory, including index: LogIndex) {
     let store = try? data.snapshots()
@@ -108,12 +117,8 @@ package struct StateReplay {
   /// - Returns: The outcome; nil for an entry without commands.
   /// - Throws: The reason why the entry is unreadable. The state is then unknown.
   package mutating func apply(_ entry: Entry) throws(WireError) -> (CommandBatch, BatchOutcome)? {
-    guard case .command(let bytes) = entry.payload else {
-      state.advance(to: entry.index)
-      return nil
-    }
-    let batch = try CommandBatch(decoding: bytes, names: &names)
-    return (batch, state.apply(batch, at: entry.index))
+    guard let batch = try batch(of: entry) else { return nil }
+    return (batch, apply(batch, of: entry))
   }
 
   /// As `apply`.
@@ -122,11 +127,30 @@ package struct StateReplay {
   package mutating func applyReadable(
     _ entry: Entry
   ) throws(UnknownState) -> (CommandBatch, BatchOutcome)? {
-    do throws(WireError) { return try apply(entry) } catch {
+    guard let batch = try readable(entry) else { return nil }
+    return (batch, apply(batch, of: entry))
+  }
+
+  /// The batch of the next entry, which the caller then applies. An entry without commands is
+  /// applied here.
+  mutating func readable(_ entry: Entry) throws(UnknownState) -> CommandBatch? {
+    do throws(WireError) { return try batch(of: entry) } catch {
       throw UnknownState(
         reason:
           "the command at index \(entry.index) cannot be read (\(error)); use the newer release "
           + "that wrote it")
     }
+  }
+
+  mutating func apply(_ batch: CommandBatch, of entry: Entry) -> BatchOutcome {
+    state.apply(batch, at: entry.index)
+  }
+
+  private mutating func batch(of entry: Entry) throws(WireError) -> CommandBatch? {
+    guard case .command(let bytes) = entry.payload else {
+      state.advance(to: entry.index)
+      return nil
+    }
+    return try CommandBatch(decoding: bytes, names: &names)
   }
 }

@@ -37,39 +37,36 @@ extension ObjectEvent {
     return "expired"
   }
 
-  /// The history of a key shows its values, where other output shows their sizes.
-  private var changeWords: String {
-    guard let record = (change.before ?? change.after) as? MetadataRecord else {
-      return change.words
-    }
-    let new = change.before == nil ? nil : change.after as? MetadataRecord
-    return "\(kind) \(Self.words(of: record))"
-      + (new.map { " → \(Self.value(of: $0))" } ?? "")
-  }
+  package var words: String { words(for: .program) }
 
-  private static func words(of record: (any StateRecord)?) -> String {
-    (record as? MetadataRecord).map { "\($0.title): \(value(of: $0))" } ?? record?.words ?? ""
-  }
-
-  private static func value(of record: MetadataRecord) -> String {
-    record.entry.value.isEmpty ? "(empty)" : record.entry.value.escaped.cut(to: .kibibytes(1))
-  }
-
-  package var words: String {
+  /// - Parameter isBrief: Whether to leave out the session, and a command that says no more than
+  ///   the change.
+  package func words(for reader: Audience, isBrief: Bool = false) -> String {
     let place = "\(index)  \(time?.known ?? "")"
     let name = database.map { " (database \($0.id) is \(quoted($0.name)))" } ?? ""
-    if let skipped {
-      return "\(place)\(changeWords)\(name), in the skipped \(skipped.entryWords)"
-    }
+    let changed = change.words(as: kind, for: reader)
+    if let skipped { return "\(place)\(changed)\(name), in the skipped \(skipped.entryWords)" }
     guard !commands.isEmpty else {
-      return "\(place)\(Self.words(of: change.after))\(name), as the oldest state has it"
+      let record = (change.after as? MetadataRecord)?.wordsWithValue(for: reader)
+      return "\(place)\(record ?? change.after?.words ?? "")\(name), as the oldest state has it"
     }
-    let done = commands.map(\.description).joined(separator: "; ")
     let origin = name + ChangeOrigin.words(author, cause)
     let mark = isCommitted ? "" : Fate.unknownWords
-    if let refusal { return "\(place)  \(mark)refused: \(done) (\(refusal.message))\(origin)" }
-    let session = session.map { "; session \($0)" } ?? ""
-    return "\(place)  \(mark)\(changeWords)  (with: \(done)\(session))\(origin)"
+    if let refusal {
+      return "\(place)  \(mark)refused: \(done(for: reader)) (\(refusal.message))\(origin)"
+    }
+    if isBrief, commands.allSatisfy(\.isPlainWrite) {
+      return "\(place)  \(mark)\(changed)\(origin)"
+    }
+    let session = isBrief ? "" : session.map { "; session \($0)" } ?? ""
+    return "\(place)  \(mark)\(changed)  (with: \(done(for: reader))\(session))\(origin)"
+  }
+
+  private func done(for reader: Audience) -> String {
+    let shown = commands.prefix(reader == .person ? Audience.commandsPerLine : .max)
+    let rest = commands.count - shown.count
+    return shown.map(\.description).joined(separator: "; ")
+      + (rest > 0 ? "; and \(grouped(rest)) more" : "")
   }
 
   package var fields: JSONValue {
@@ -90,6 +87,13 @@ extension ObjectEvent {
     object.add("commands", .list(commands.map(\.fields)))
     object.add("words", .list(commands.map { .text($0.description) }))
     return object
+  }
+}
+
+extension Command {
+  fileprivate var isPlainWrite: Bool {
+    if case .putMetadata = self { return true }
+    return if case .deleteMetadata = self { true } else { false }
   }
 }
 

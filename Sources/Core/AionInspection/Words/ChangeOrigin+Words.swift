@@ -1,4 +1,5 @@
 import AionCatalog
+import AionModel
 import AionText
 
 extension ChangeOrigin {
@@ -19,9 +20,21 @@ extension ChangeOrigin {
 
 extension ChangeOrigin.Author {
   var fields: JSONValue {
-    .object([
-      .init("role", .text(role)), .init("credential", .text(credential)),
-      .init("address", .text(address)),
+    JSONValue(fields: [
+      "role": .text(role), "credential": .text(credential), "address": .text(address),
+      "name": name.isEmpty ? nil : .text(name),
     ])
+  }
+
+  /// Whether its description has these words, in any letter case. Unlike a part of the text, the
+  /// words `anna` and `10.0.0.7` do not match `hanna` and `10.0.0.71`.
+  func isCalled(_ words: String) -> Bool {
+    let text = description.asciiLowercased
+    func isOfWord(_ character: Character?) -> Bool {
+      character?.isLetter == true || character?.isNumber == true
+    }
+    return text.ranges(of: words.asciiLowercased).contains {
+      !isOfWord(text[..<$0.lowerBound].last) && !isOfWord(text[$0.upperBound...].first)
+    }
   }
 }

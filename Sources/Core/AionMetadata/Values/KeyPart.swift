@@ -162,7 +162,7 @@ extension String {
   }
 
   /// Nil if it has a wrong escape.
-  private var partTexts: [String]? {
+  var partTexts: [String]? {
     var parts: [[UInt8]] = [[]]
     var rest = Array(utf8)[...]
     while var byte = rest.popFirst() {

@@ -1,5 +1,5 @@
 package import AionCatalog
-import AionModel
+package import AionModel
 
 /// What the calls on keys take: a `Keyspace`, or a `TypedKeyspace`. Conform no type of your own.
 public protocol KeyspaceProtocol<Key, Value>: Sendable {
@@ -38,6 +38,21 @@ extension KeyspaceProtocol {
       return nil
     }
   }
+
+  /// A key with its values before and after a change; nil if it is skipped.
+  package func change(
+    of key: MetadataKey, from old: [UInt8]?, to new: [UInt8]?
+  ) throws(ClusterError) -> (key: Key, old: Value?, new: Value?)? {
+    guard let own = try self.key(stored: key.bytes) else { return nil }
+    do throws(ClusterError) {
+      return (own, try decoded(old, at: key), try decoded(new, at: key))
+    } catch {
+      try _untyped.skip(key.bytes, because: error)
+      return nil
+    }
+  }
+
+  package var storedRange: MetadataRange { MetadataRange(under: _untyped.storedPrefix) }
 
   /// Nil if it is skipped.
   func key(stored key: [UInt8]) throws(ClusterError) -> Key? {

@@ -1,0 +1,87 @@
+import AionCatalog
+import AionInspection
+import AionModel
+
+/// A log of writes to keys, and the state that it leads to. Its first batch is entry 2.
+struct KeyLog {
+  let shop: Workshop
+  private(set) var state = ClusterState()
+
+  init(_ batches: [CommandBatch] = []) throws {
+    shop = try Workshop()
+    try add([CommandBatch(.raiseFeatureLevel(to: .newest))] + batches)
+  }
+
+  mutating func add(_ batches: [CommandBatch]) throws {
+    for batch in batches { state.apply(batch, at: state.snapshot.applied.next) }
+    try shop.write(batches, commit: state.snapshot.applied.rawValue)
+  }
+
+  static func range(under prefix: String, in database: DatabaseID = .cluster) -> MetadataRange {
+    MetadataRange(under: MetadataKey(database: database, bytes: Array(prefix.utf8)))
+  }
+
+  func steps(
+    under prefix: String = "", in database: DatabaseID = .cluster,
+    _ selection: ChangeSelection = ChangeSelection()
+  ) throws -> [KeyHistory.Step] {
+    let range = Self.range(under: prefix, in: database)
+    var history = try KeyHistory(of: [range], in: try shop.data(), selection)
+    var steps: [KeyHistory.Step] = []
+    while let step = try history.next() { steps.append(step) }
+    return steps
+  }
+
+  func plan(
+    under prefix: String = "", _ selection: ChangeSelection, now: WallTime = Workshop.time(100)
+  ) throws -> UndoPlan {
+    let changes = try SelectedChanges(of: Self.range(under: prefix), in: try shop.data(), selection)
+    var present: [[UInt8]: MetadataEntry] = [:]
+    for key in changes.keys { present[key] = state.snapshot.metadata(key) }
+    return UndoPlan(of: changes, present: present, now: now)
+  }
+
+  /// Such as `a=1 b=2`.
+  var contents: String {
+    state.snapshot.metadata(prefix: []).entries.map { "\($0.key.text)=\($0.value.text)" }
+      .joined(separator: " ")
+  }
+}
+
+extension CommandBatch {
+  init(_ commands: Command..., by name: String, because cause: String? = nil) {
+    self.init(commands)
+    origin = ChangeOrigin(author: .init(name: name), cause: cause)
+  }
+}
+
+extension Command {
+  static func set(_ key: String, _ value: String, in database: DatabaseID = .cluster) -> Command {
+    .putMetadata(Array(key.utf8), value: Array(value.utf8), in: database)
+  }
+
+  static func unset(_ key: String) -> Command { .deleteMetadata(Array(key.utf8)) }
+  static func unset(under prefix: String) -> Command { .deleteMetadataPrefix(Array(prefix.utf8)) }
+}
+
+extension ChangeSelection {
+  init(_ entries: ClosedRange<LogIndex>, by author: String? = nil) {
+    self.init(from: .index(entries.lowerBound), through: .index(entries.upperBound), by: author)
+  }
+}
+
+extension [UInt8] {
+  var text: String { String(decoding: self, as: UTF8.self) }
+}
+
+extension [KeyHistory.Step] {
+  /// Such as `3 a: 1 → -`.
+  var lines: [String] {
+    flatMap { step in
+      step.edits.map {
+        "\(step.index) \($0.key.bytes.text): \($0.old?.value.text ?? "-") → "
+          + ($0.new?.value.text ?? "-")
+      }
+    }
+  }
+}
