@@ -24,6 +24,10 @@ final class DeletedKeysTests {
     return ended
   }
 
+  private func undoLine(in message: String) throws -> String {
+    try #require(message.firstMatch(of: /aionctl metadata undo .*/)).0 + " --yes"
+  }
+
   @Test("The line that a deletion prints brings back every byte, and nothing else")
   func undo() async throws {
     try await members.withServer { server in
@@ -36,11 +40,11 @@ final class DeletedKeysTests {
       func present() -> [[UInt8]] {
         server.member.snapshot().metadata(prefix: [], in: shop).entries.map(\.value)
       }
-      func delete(_ words: String, saying amount: String) async throws -> Substring {
+      func delete(_ words: String, saying amount: String) async throws -> String {
         let ended = try await run("aionctl metadata delete --database shop \(words)", on: server)
         #expect(ended.output == "")
         #expect(ended.errors.contains("\(amount) at entry"))
-        return try #require(ended.errors.firstMatch(of: /aionlog export .*/)).0
+        return try undoLine(in: ended.errors)
       }
       let backup = members.folder + "/backup"
       try await server.member.backup(to: backup)
@@ -80,7 +84,7 @@ final class DeletedKeysTests {
       #expect(present() == ["a", "t/3", "t/4"])
       _ = try await run("aionctl metadata delete --after t/3 --yes", on: server)
       #expect(present() == ["a", "t/3"])
-      _ = try await run(try #require(said.firstMatch(of: /aionlog export .*/)).0, on: server)
+      _ = try await run(undoLine(in: said), on: server)
       #expect(present() == ["a", "t/1", "t/2", "t/3"])
       for wrong in [
         "", "--after ''", "--after b --before a", "t/ --after t/1", "--prefix --after a",
@@ -105,17 +109,49 @@ final class DeletedKeysTests {
         }
       }
       let said = try await run("aionctl metadata delete --prefix t/ --yes", on: server).errors
-      let undo = try #require(said.firstMatch(of: /aionlog export .*/)).0
+      let undo = try undoLine(in: said)
+      let deletion = try #require(undo.firstMatch(of: /--from (\d+)/).flatMap { Int($0.1) })
+      let copy = "aionlog export DIR t/ --at \(deletion - 1) | aionctl metadata import -"
       try await plane.putMetadata(Array("t/a".utf8), value: Array("new".utf8))
-      let refused = try await run(undo.replacing(" --missing", with: ""), on: server, exiting: 1)
+      let refused = try await run(copy, on: server, exiting: 1)
       #expect(refused.errors.contains("add --missing"))
       let ended = try await run(
         "export AIONCTL_SERVERS=\(try members.addresses()[1]); " + undo, on: server)
-      #expect(ended.errors.contains("1 key of holds, such as t/hold"))
+      #expect(ended.output.contains(/skip +t\/a .*written since/))
+      #expect(ended.output.contains(/skip +t\/hold .*held/))
+      #expect(present() == ["new", "old", login])
+      let missing = try await run(copy + " --missing", on: server)
+      #expect(missing.errors.contains("1 key of holds, such as t/hold"))
       #expect(present() == ["new", "old", login])
       try await plane.putMetadata(Array("t/b".utf8), value: Array(hold.utf8))
-      _ = try await run(undo.replacing("--missing", with: "--replace"), on: server)
+      _ = try await run(copy + " --replace", on: server)
       #expect(present() == ["old", hold, login])
+    }
+  }
+
+  @Test("An undo refuses the log of another cluster")
+  func otherLog() async throws {
+    let other = members.folder + "/other"
+    try await withDurableControlPlane(at: other) { _ = try await $0.putMetadata([0x61], value: []) }
+    try await members.withServer { server in
+      try await server.member.putMetadata([0x61], value: [])
+      let ended = try await run(
+        "aionctl metadata undo --from 1 --to 0s --yes --timeout 1 --log \(other)", on: server,
+        exiting: 2)
+      #expect(ended.errors.contains("cluster"))
+      #expect(server.member.snapshot().metadata([0x61]) != nil)
+    }
+  }
+
+  @Test("An undo refuses a log that lacks the newest entries")
+  func laggingLog() async throws {
+    try await members.withServer { server in
+      try await server.member.putMetadata([0x61], value: [])
+      try await server.member.deleteMetadata([0x61])
+      _ = try await run("/bin/cp -r DIR DIR-copy", on: server)
+      try await server.member.putMetadata([0x62], value: [])
+      let line = "aionctl metadata undo a --from 1 --to 0s --yes --log DIR-copy"
+      #expect(try await run(line, on: server, exiting: 1).errors.contains("the group is at"))
     }
   }
 

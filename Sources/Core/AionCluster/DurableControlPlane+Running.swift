@@ -58,7 +58,7 @@ extension DurableControlPlane {
     if let failure = eventBoard.failure { throw failure }
   }
 
-  nonisolated(nonsending) func closing<Answer, Failure>(
+  nonisolated(nonsending) package func closing<Answer, Failure>(
     after body: nonisolated(nonsending) (DurableControlPlane) async throws(Failure) -> Answer
   ) async throws(Failure) -> Answer {
     try await withCleanup { () throws(Failure) in

@@ -65,7 +65,10 @@ extension [ShardPlacement] {
   var words: [String] { map { "\($0.node):\($0.role)" } }
 }
 
-extension RemoteControlPlane {
+/// A client of a group, or the control plane of a directory.
+typealias Plane = CommandProposer & ControlPlane & ClusterCatalog
+
+extension CommandProposer where Self: ControlPlane & ClusterCatalog {
   /// A number that is no database's id may be the name of one. If it is neither, or if there are
   /// shards of a former database with that id, it stays an id.
   ///
@@ -84,6 +87,16 @@ extension RemoteControlPlane {
     }
   }
 
+  /// - Throws: `unknownDatabase`.
+  func id(ofDatabase name: String) async throws(ClusterError) -> DatabaseID {
+    guard let database = try await database(named: name) else {
+      throw .unknownDatabase(.name(name))
+    }
+    return database.id
+  }
+}
+
+extension RemoteControlPlane {
   /// - Throws: `unknownDatabase`, `Refusals.unknownTable`.
   func key(of shard: ShardName) async throws(ClusterError) -> ShardKey {
     ShardKey(table: try await key(of: shard.table), shard: shard.shard)

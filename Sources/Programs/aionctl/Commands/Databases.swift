@@ -97,13 +97,3 @@ struct Databases: AsyncParsableCommand {
     }
   }
 }
-
-extension RemoteControlPlane {
-  /// - Throws: `unknownDatabase`.
-  func id(ofDatabase name: String) async throws(ClusterError) -> DatabaseID {
-    guard let database = try await database(named: name) else {
-      throw .unknownDatabase(.name(name))
-    }
-    return database.id
-  }
-}

@@ -36,29 +36,28 @@ extension Metadata {
       transform: { try Duration(ttl: $0) })
     var ttl: Duration?
     @OptionGroup var conditions: Conditions
-    @OptionGroup var fencing: Fencing
+    @OptionGroup var writing: Writing
     @OptionGroup var place: Place
-    @OptionGroup var connection: Connection
+    @OptionGroup var store: KeyStore
 
     func run() async throws {
       let (key, amount) = (try [UInt8](argument: key), try integer())
-      let applied = try await connection.run(in: fencing.cluster()) { plane in
+      let applied = try await store.write(writing) { plane in
         let database = try await place.id(on: plane)
         try MetadataKey(database: database, bytes: key).check(as: "key")
         let addition = Command.addToMetadata(
           key, amount: amount, in: database, atLeast: atLeast, atMost: atMost,
           expiry: ttl.map(KeyExpiry.after))
-        let batch = try conditions.batch(of: addition, in: database)
-        return try await fencing.run(on: plane) { try await plane.propose(batch) }
+        return try await plane.propose(conditions.batch(of: addition, in: database))
       }
       guard let sum = applied.outcomes.last?.sum else {
         StandardError.print("aionctl: the answer lacks the sum; read it with aionctl metadata get")
         throw ExitCode(2)
       }
-      guard connection.printing.format == .json else { return StandardOutput.print("\(sum)") }
+      guard store.printing.format == .json else { return StandardOutput.print("\(sum)") }
       var sheet = Sheet("sum", "index")
       sheet.add(.verbatim(.number(Int64(sum))), .number(applied.index.rawValue))
-      connection.printing.print(sheet)
+      store.printing.print(sheet)
     }
 
     func validate() throws { _ = try integer() }

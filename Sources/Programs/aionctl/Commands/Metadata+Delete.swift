@@ -13,8 +13,7 @@ extension Metadata {
         --after and --before name a range, as for list: of all keys, or with --prefix of those \
         that begin with KEY.
 
-        It says on standard error how many keys it took, and how aionlog export brings them back \
-        from a member's log or from a backup.
+        It says on standard error how many keys it took, and which command brings them back.
         """)
 
     @Argument(help: "The key.") var key: String?
@@ -24,9 +23,9 @@ extension Metadata {
     @Flag(name: .shortAndLong, help: "Do not ask before a prefix or a range.") var yes = false
     @Option(help: "The index that the entry must have.") var expect: UInt64?
     @OptionGroup var conditions: Conditions
-    @OptionGroup var fencing: Fencing
+    @OptionGroup var writing: Writing
     @OptionGroup var place: Place
-    @OptionGroup var connection: Connection
+    @OptionGroup var store: KeyStore
 
     private var hasBounds: Bool { after != nil || before != nil }
     private var isOfOneKey: Bool { !prefix && !hasBounds }
@@ -55,8 +54,7 @@ extension Metadata {
 
     func run() async throws {
       let key = try [UInt8](argument: key ?? "")
-      let options = try connection.repeated() ?? "-s \(ConnectionSettings.local)"
-      let report = try await connection.run(in: fencing.cluster()) { plane in
+      let report = try await store.write(writing) { plane in
         let database = try await place.id(on: plane)
         if self.key != nil {
           try MetadataKey(database: database, bytes: key).check(as: prefix ? "prefix" : "key")
@@ -68,10 +66,11 @@ extension Metadata {
         }
         let count = isOfOneKey ? nil : await count(range, on: plane)
         let batch = try conditions.batch(of: command(for: key, range), in: database)
-        let applied = try await fencing.run(on: plane) { try await plane.propose(batch) }
+        let applied = try await plane.propose(batch)
+        Printing.note(applied)
         guard applied.hasChanges else { return "there was no key \(try words())" }
         return "deleted \(amount(count, at: applied.index)) at entry \(applied.index). "
-          + (try wayBack(in: database, to: applied.index.previous, by: options))
+          + (try wayBack(in: database, from: applied.index))
       }
       StandardError.print("aionctl: \(report)")
     }
@@ -100,7 +99,7 @@ extension Metadata {
 
     /// The outcome of a deletion has no number, so the keys are counted just before.
     private func count(
-      _ range: MetadataRange, on plane: RemoteControlPlane
+      _ range: MetadataRange, on plane: any Plane
     ) async -> (keys: Int, index: LogIndex)? {
       var read = CheckedRead()
       read.subject = .counts([range])
@@ -116,18 +115,15 @@ extension Metadata {
       return (index > count.index.next.next ? "about " : "") + counted(count.keys, "key")
     }
 
-    private func wayBack(
-      in database: DatabaseID, to index: LogIndex, by connection: String
-    ) throws -> String {
+    private func wayBack(in database: DatabaseID, from index: LogIndex) throws -> String {
       let place = database.isCluster ? "" : " --database \(database.rawValue)"
       let keys = try [(" ", key), (" --after ", after), (" --before ", before)]
         .compactMap { option, key in try key.map { option + (try Self.word(for: $0)) } }.joined()
-      return """
-        To undo that, with a member's data directory:
-          aionlog export DIR\(keys)\(isOfOneKey ? " --exact" : "")\(place) --at \(index) \
-        | aionctl metadata import - --missing\(place) \(connection)
-        If its log no longer reaches back, name a backup for DIR, without --at.
-        """
+      let undo =
+        "aionctl metadata undo\(keys)\(isOfOneKey ? " --exact" : "")\(place) --from \(index) --to "
+        + "\(index) \(try store.repeated())"
+      guard store.directory == nil else { return "To undo that:\n  \(undo)" }
+      return "To undo that, with a member's data directory:\n  \(undo) --log DIR"
     }
 
     private static func word(for argument: String) throws -> String {

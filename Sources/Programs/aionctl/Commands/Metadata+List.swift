@@ -44,10 +44,10 @@ extension Metadata {
     @Flag(help: "Leave out the values.") var keysOnly = false
     @OptionGroup var place: Place
     @OptionGroup var reading: Reading
-    @OptionGroup var connection: Connection
+    @OptionGroup var store: KeyStore
 
     func run() async throws {
-      try await connection.show(reading) { plane in
+      let sheet = try await store.read(reading) { plane in
         var query = RangeQuery(
           try bounds.range(in: await place.id(on: plane)), isReversed: reversed,
           limit: limit.map { Int($0) } ?? .max, omitsValues: keysOnly)
@@ -55,14 +55,15 @@ extension Metadata {
         let entries = try await PageSource(plane, for: query.scope)
           .collect(RangeListing(of: query) { $0 })
         guard keysOnly else {
-          return Metadata.sheet(of: entries, isCut: connection.printing.format == .table)
+          return Metadata.sheet(of: entries, isCut: store.printing.format == .table)
         }
         var sheet = Sheet(
           columns: ["key", "index"],
           rows: entries.map { [.text($0.key.escaped), .number($0.index.rawValue)] })
-        if connection.printing.format == .json { sheet.add(expiriesOf: entries) }
+        if store.printing.format == .json { sheet.add(expiriesOf: entries) }
         return sheet
       }
+      store.printing.print(sheet)
     }
   }
 
@@ -73,14 +74,13 @@ extension Metadata {
     @OptionGroup var bounds: Bounds
     @OptionGroup var place: Place
     @OptionGroup var reading: Reading
-    @OptionGroup var connection: Connection
+    @OptionGroup var store: KeyStore
 
     func run() async throws {
-      try await connection.show(reading) { plane in
-        let range = try bounds.range(in: await place.id(on: plane))
-        let count = try await plane.ask(CountQuery(of: range))
-        return Sheet(columns: ["keys"], rows: [[.number(UInt64(count))]])
+      let count = try await store.read(reading) { plane in
+        try await plane.ask(CountQuery(of: bounds.range(in: place.id(on: plane))))
       }
+      store.printing.print(Sheet(columns: ["keys"], rows: [[.number(UInt64(count))]]))
     }
   }
 }

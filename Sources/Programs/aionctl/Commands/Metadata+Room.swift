@@ -27,21 +27,25 @@ extension Metadata {
         return room
       })
     var size: ByteCount?
-    @OptionGroup var fencing: Fencing
-    @OptionGroup var connection: Connection
+    @OptionGroup var writing: Writing
+    @OptionGroup var store: KeyStore
 
     func run() async throws {
-      try await connection.show(in: size == nil ? nil : fencing.cluster()) { plane in
-        if let size {
-          try await fencing.run(on: plane) { try await plane.setMetadataRoom(size) }
-          await printWarnings(on: plane)
+      let query = MetadataUsageQuery(prefix: MetadataKey(database: .cluster, bytes: []))
+      let usage: MetadataUsageQuery.Answer
+      if let size {
+        usage = try await store.write(writing) { plane in
+          try await plane.setMetadataRoom(size)
+          if let client = plane as? RemoteControlPlane { await printWarnings(on: client) }
+          return try await plane.ask(query)
         }
-        let usage = try await plane.ask(
-          MetadataUsageQuery(prefix: MetadataKey(database: .cluster, bytes: [])))
-        return Sheet(
-          columns: ["used", "room", "kept"],
-          rows: [[.size(usage.length), .size(usage.room), .size(usage.keptLength)]])
+      } else {
+        usage = try await store.read { try await $0.ask(query) }
       }
+      store.printing.print(
+        Sheet(
+          columns: ["used", "room", "kept"],
+          rows: [[.size(usage.length), .size(usage.room), .size(usage.keptLength)]]))
     }
 
     private func printWarnings(on plane: RemoteControlPlane) async {

@@ -21,11 +21,11 @@ extension Metadata {
 
     @Argument(help: "Only keys that begin with this.") var prefix = ""
     @OptionGroup var place: Place
-    @OptionGroup var connection: Connection
+    @OptionGroup var store: KeyStore
 
     func run() async throws {
       let prefix = try [UInt8](argument: prefix)
-      let (spool, changes) = try await connection.run { plane in
+      let (spool, changes) = try await store.read { plane in
         let prefix = MetadataKey(database: try await place.id(on: plane), bytes: prefix)
         var follower = MetadataFollower(of: MetadataQuery(prefix: prefix), on: plane)
         let listed = try await follower.list(into: { ExportSpool() }) {
@@ -57,12 +57,9 @@ extension Metadata {
     @Flag(help: "Write only the keys that do not exist.") var missing = false
     @Flag(help: "Also write keys that have another value or expiry.") var replace = false
     @Flag(help: "Write all keys without an expiry, also the overdue ones.") var dropExpiry = false
-    @OptionGroup var fencing: Fencing
+    @OptionGroup var writing: Writing
     @OptionGroup var place: Place
-    @OptionGroup var connection: Connection
-
-    /// Of keys and values, with 128 bytes for each entry.
-    private static let batchLength = 4 << 20
+    @OptionGroup var store: KeyStore
 
     func validate() throws {
       if missing, replace { throw ValidationError("give --missing or --replace, not both") }
@@ -72,25 +69,21 @@ extension Metadata {
       let all = try MetadataLine.all(in: file)
       if all.isEmpty { StandardError.print("aionctl: warning: \(file.shown) has no entries") }
       let lines = current(among: all)
-      try await connection.show(in: fencing.cluster()) { plane in
-        let batches = try await batches(for: lines, in: place.id(on: plane), on: plane)
-        let total = batches.reduce(0) { $0 + $1.count }
-        var written = 0
-        for batch in batches {
-          do {
-            _ = try await fencing.run(on: plane) { try await plane.propose(CommandBatch(batch)) }
-          } catch {
-            guard written > 0 else { throw error }
-            let reason = (error as? ClusterError)?.forOperator ?? "\(error)"
-            throw ExitCode.doneInPart("after \(written) of \(total) keys: \(reason); run it again")
-          }
-          written += batch.count
-          if written < total { StandardError.print("aionctl: \(written) of \(total) keys") }
+      let total = try await store.write(writing) { plane in
+        let database = try await place.id(on: plane)
+        let present = try await plane.entries(at: lines.map(\.key), in: database)
+        let changed = try chosen(among: lines, beside: present)
+        if !writing.raiseLevel, changed.contains(where: { $0.expiry != nil }) {
+          try await requireExpiries(on: plane)
         }
-        let counts = [total, lines.count - total, all.count - lines.count]
-        return Sheet(
-          columns: ["written", "unchanged", "overdue"], rows: [counts.map { .number(UInt64($0)) }])
+        let writes = changed.map { KeyWrites.Write(key: $0.key, line: $0, over: present[$0.key]) }
+        try await KeyWrites(writes, in: database).propose(to: plane)
+        return changed.count
       }
+      let counts = [total, lines.count - total, all.count - lines.count]
+      store.printing.print(
+        Sheet(
+          columns: ["written", "unchanged", "overdue"], rows: [counts.map { .number(UInt64($0)) }]))
     }
 
     /// The lines that are not overdue.
@@ -105,36 +98,6 @@ extension Metadata {
         "aionctl: leaving out \(counted(lines.count(where: isOverdue), "overdue key")), such as "
           + "\(first.key.escaped); --drop-expiry writes all keys without an expiry")
       return lines.filter { !isOverdue($0) }
-    }
-
-    /// Each write expects the index that was seen, so it never replaces a value unnoticed.
-    private func batches(
-      for lines: [MetadataLine], in database: DatabaseID, on plane: RemoteControlPlane
-    ) async throws -> [[Command]] {
-      let present = try await plane.entries(at: lines.map(\.key), in: database)
-      var batches: [[Command]] = []
-      var room = 0
-      func growth(by line: MetadataLine) -> Int {
-        present[line.key].map { line.value.count - $0.value.count } ?? line.length
-      }
-      let changed = try chosen(among: lines, beside: present)
-      if changed.contains(where: { $0.expiry != nil }) { try await requireExpiries(on: plane) }
-      // Values that shrink go first, so that no step needs more room than the result.
-      for line in changed.filter({ growth(by: $0) < 0 }) + changed.filter({ growth(by: $0) >= 0 }) {
-        let index = present[line.key]?.index
-        if room < line.length {
-          batches.append([])
-          room = Self.batchLength
-        }
-        room -= line.length
-        batches[batches.count - 1].append(
-          .put(line.key, value: line.value, in: database, expecting: index ?? .zero, line.expiry))
-      }
-      // A single batch is refused as a whole.
-      if batches.count > 1 {
-        try await requireRoom(for: changed.map(growth).reduce(0, +), on: plane)
-      }
-      return batches
     }
 
     /// A hold that came back would have no holder, and one that was replaced would end its job.
@@ -169,28 +132,17 @@ extension Metadata {
     }
 
     /// Otherwise a long import would stop halfway, at its first key with an expiry.
-    private func requireExpiries(on plane: RemoteControlPlane) async throws(ClusterError) {
+    private func requireExpiries(on plane: any Plane) async throws(ClusterError) {
       // Unlike the status, this read is open to the role keys.
       let level = try await plane.ask(CheckedRead()).level
       guard level < .expiresKeys else { return }
-      let refusal = ClusterError.needsFeatureLevel(.expiresKeys, current: level)
+      var refusal = ClusterError.needsFeatureLevel(.expiresKeys, current: level)
+      if store.directory != nil { refusal = refusal.forEmbedder }
       throw .other(
         sqlState: refusal.sqlState,
         message:
           "the file has keys that expire, so nothing was written: \(refusal.message); or add "
           + "--drop-expiry to write them without an expiry")
-    }
-
-    private func requireRoom(for growth: Int, on plane: RemoteControlPlane) async throws {
-      let usage: MetadataUsageQuery.Answer
-      do {
-        usage = try await plane.ask(
-          MetadataUsageQuery(prefix: .init(database: .cluster, bytes: [])))
-      } catch  where error.isForbidden {
-        // The role keys may not know how much others take. It learns of a full store by a write.
-        return
-      }
-      try require(usage.length.bytes + growth, atMost: usage.room.bytes, "bytes of all metadata")
     }
   }
 }

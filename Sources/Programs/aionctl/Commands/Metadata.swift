@@ -12,12 +12,12 @@ struct Metadata: AsyncParsableCommand {
     discussion: """
       In a key, write a backslash as \\\\ and any byte as \\xNN. INDEX is the log index of an \
       entry's last change.
+
+      With --directory, all but keep and watch work on the directory of an embedded store.
       """,
     subcommands: [
       List.self, Count.self, Get.self, Put.self, Add.self, Keep.self, Delete.self, Watch.self,
-      Export.self,
-      Import.self,
-      Room.self,
+      Export.self, Import.self, Undo.self, Room.self,
     ],
     defaultSubcommand: List.self)
 
@@ -27,7 +27,7 @@ struct Metadata: AsyncParsableCommand {
       transform: { DatabaseReference(argument: $0) })
     var database: DatabaseReference?
 
-    func id(on plane: RemoteControlPlane) async throws(ClusterError) -> DatabaseID {
+    func id(on plane: any Plane) async throws(ClusterError) -> DatabaseID {
       guard let database else { return .cluster }
       return try await plane.id(of: database)
     }
@@ -62,17 +62,16 @@ struct Metadata: AsyncParsableCommand {
     @Argument(help: .init("One key or more.", valueName: "key")) var keys: [String]
     @OptionGroup var place: Place
     @OptionGroup var reading: Reading
-    @OptionGroup var connection: Connection
+    @OptionGroup var store: KeyStore
 
     func run() async throws {
       let keys = try keys.map { try [UInt8](argument: $0) }
-      let entries = try await connection.run { plane -> [MetadataEntry] in
-        let plane = try await reading.source(in: plane)
+      let entries = try await store.read(reading) { plane -> [MetadataEntry] in
         let database = try await place.id(on: plane)
         if keys.count > 1 { return try await plane.entriesOfOneState(at: keys, in: database) }
         return try await plane.metadata(keys[0], in: database).map { [$0] } ?? []
       }
-      let printing = connection.printing
+      let printing = store.printing
       if keys.count > 1 {
         printing.print(Metadata.sheet(of: entries, isCut: printing.format == .table))
       } else if let entry = entries.first {
@@ -103,9 +102,9 @@ struct Metadata: AsyncParsableCommand {
       transform: { try Duration(ttl: $0) })
     var ttl: Duration?
     @OptionGroup var conditions: Conditions
-    @OptionGroup var fencing: Fencing
+    @OptionGroup var writing: Writing
     @OptionGroup var place: Place
-    @OptionGroup var connection: Connection
+    @OptionGroup var store: KeyStore
 
     func validate() throws {
       guard (value == nil) != (file == nil) else {
@@ -117,16 +116,15 @@ struct Metadata: AsyncParsableCommand {
     func run() async throws {
       let key = try [UInt8](argument: key)
       let read = try file.map { try [UInt8](file: $0, Limits.metadataValueLength) }
-      try await connection.show(in: fencing.cluster()) { plane in
+      let index = try await store.write(writing) { plane in
         let database = try await place.id(on: plane)
         let put = Command.put(
           key, value: read ?? Array((value ?? "").utf8), in: database,
           expecting: expect.map { LogIndex($0) }, ttl.map(KeyExpiry.after))
         try MetadataKey(database: database, bytes: key).check(as: "key")
-        let batch = try conditions.batch(of: put, in: database)
-        let index = try await fencing.run(on: plane) { try await plane.propose(batch).index }
-        return Sheet(columns: ["index"], rows: [[.number(index.rawValue)]])
+        return try await plane.propose(conditions.batch(of: put, in: database)).index
       }
+      store.printing.print(Sheet(columns: ["index"], rows: [[.number(index.rawValue)]]))
     }
   }
 }

@@ -2,9 +2,9 @@ import AionCatalog
 import AionModel
 import AionRPC
 
-extension RemoteControlPlane {
+extension CommandProposer {
   /// So many keys are read one by one. A page may have a megabyte of others.
-  private static let fewKeys = 64
+  private static var fewKeys: Int { 64 }
 
   /// The entries that these keys have. Only pages that begin at one of them are fetched, however
   /// many other keys lie between.
@@ -12,6 +12,12 @@ extension RemoteControlPlane {
     at keys: [[UInt8]], in database: DatabaseID
   ) async throws(ClusterError) -> [[UInt8]: MetadataEntry] {
     var found: [[UInt8]: MetadataEntry] = [:]
+    guard isServerClient else {
+      let state = try await snapshot()
+      try state.requireMetadata(in: database)
+      for key in keys { found[key] = state.metadata(key, in: database) }
+      return found
+    }
     try await read(keys.sorted { $0.lexicographicallyPrecedes($1) }, in: database, into: &found)
     return found
   }
