@@ -23,6 +23,19 @@ struct ProtectionTests {
     #expect(refused.count == 1)
   }
 
+  @Test("The reader names who has deleted a key")
+  func author() async throws {
+    let folder = try Folder()
+    defer { folder.remove() }
+    let plans = Keyspace<String>("plan/")
+    let plane = try await DurableControlPlane.open(at: folder["data"])
+    try await plane.put("gold", at: "acme", in: plans)
+    var lines: [String] = []
+    try await deleteAndTell(on: plane, plans: plans, directory: folder["data"]) { lines.append($0) }
+    await plane.close()
+    #expect(lines == ["anna deleted acme at entry 4"])
+  }
+
   @Test("A tenant has its role and its plan, or neither")
   func tenant() async throws {
     let plans = Keyspace<String>("plan/")
