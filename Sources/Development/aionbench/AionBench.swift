@@ -38,6 +38,6 @@ struct AionBench: AsyncParsableCommand {
       KeysBenchmark.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
       RecoverBenchmark.self, SnapshotBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
-      TransactionsBenchmark.self, WatchBenchmark.self,
+      TransactionsBenchmark.self, UndoBenchmark.self, WatchBenchmark.self,
     ])
 }
