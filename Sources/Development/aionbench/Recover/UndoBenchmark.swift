@@ -42,7 +42,8 @@ struct UndoBenchmark: AsyncParsableCommand {
       let range = try entries(of: "rm-\(round)", in: path)
       let found = ContinuousClock.now
       _ = try ChildProcess.output(
-        of: "aionctl", ["metadata", "undo", "link/", "--yes", "--directory", path] + range)
+        of: Self.program("aionctl"),
+        ["metadata", "undo", "link/", "--yes", "--directory", path] + range)
       finding.add((found - start).seconds * 1_000)
       undoing.add((.now - found).seconds * 1_000)
       both.add((.now - start).seconds * 1_000)
@@ -53,6 +54,10 @@ struct UndoBenchmark: AsyncParsableCommand {
     report.add([finding, undoing])
     report.add(both, goal: .under(10_000))
     StandardOutput.print(json ? try report.jsonText() : report.text)
+  }
+
+  private static func program(_ name: String) -> String {
+    URL(filePath: OwnProgram.path).deletingLastPathComponent().appending(path: name).path
   }
 
   private static func key(_ number: Int) -> (Int, String) { (number / deleted, "file-\(number)") }
@@ -82,7 +87,7 @@ struct UndoBenchmark: AsyncParsableCommand {
   /// The options for the entries that the summary of the whole history shows for this author.
   private func entries(of author: String, in path: String) throws -> [String] {
     let summary = try ChildProcess.output(
-      of: "aionlog", ["history", path, "metadata", "--prefix", "link/", "--summary"])
+      of: Self.program("aionlog"), ["history", path, "metadata", "--prefix", "link/", "--summary"])
     let line = summary.split(separator: "\n").first { $0.hasSuffix("by \(author)") }
     guard let match = line?.prefixMatch(of: /(\d+) to (\d+)/) else {
       throw BenchmarkFailure("the summary does not name \(author): \(summary)")
