@@ -167,8 +167,9 @@ struct HiddenKeyTests {
     #expect((try? decoder.finish(appliedThrough: state.applied)) == nil)
   }
 
-  @Test("A decoded state shares the unchanged values of the state that it replaces")
+  @Test("A decoded state shares the unchanged large values of the state that it replaces")
   mutating func sharing() throws {
+    try machine.apply(.putMetadata([0, 0], value: [UInt8](repeating: 1, count: 193), in: 2))
     let former = machine.snapshot
     try machine.apply(.putMetadata([0, 1], value: [2], in: 2))
     var decoder = SnapshotDecoder()

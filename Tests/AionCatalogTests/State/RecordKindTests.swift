@@ -23,7 +23,7 @@ struct RecordKindTests {
   @Test("Every tree of records in a snapshot is in `recordKinds`")
   func registered() {
     func tree<Record: StateRecord>(_: Record.Type) -> String {
-      "\(OrderedTree<Record.Key, Record.Stored>.self)"
+      "\(BTree<Record.Leaf>.self)"
     }
     let trees = Mirror(reflecting: ClusterSnapshot()).children.filter {
       $0.value is any TreeOfRecords
@@ -79,4 +79,4 @@ struct RecordKindTests {
 
 private protocol TreeOfRecords {}
 
-extension OrderedTree: TreeOfRecords where Value: StoredRecord {}
+extension BTree: TreeOfRecords where Leaf.Value: StoredRecord {}

@@ -24,7 +24,7 @@ extension StateRecord where Stored == Digested<Self> {
 }
 
 /// The digest of one record alone.
-package struct RecordHash: Equatable, Sendable {
+package struct RecordHash: Equatable, Sendable, BitwiseCopyable {
   // Two halves, because a `UInt128` would be aligned to 16 bytes, and make each row longer.
   private let low: UInt64
   private let high: UInt64

@@ -21,7 +21,7 @@ package struct SnapshotDecoder: Sendable {
   }
 
   package var kept = Kept.all
-  /// A state that the result will replace. The keys that both have then take their memory once.
+  /// A state that the result will replace. The large values that both have take their memory once.
   package var former: ClusterSnapshot?
   private var snapshot = ClusterSnapshot()
   private var hasCounters = false
@@ -135,8 +135,8 @@ package struct SnapshotDecoder: Sendable {
       var nested = try reader.message(field)
       var record = try Record(from: &nested, names: &shardChunks.names)
       let hash = record.hash(using: &scratch)
-      if Record.Stored.self == Digested<MetadataRecord>.self, let same = known?[record.key],
-        same.hash == hash
+      if Record.Leaf.self == KeyLeaf.self, scratch.count > KeyLeaf.longestPackedValue,
+        let same = known?[record.key], same.hash == hash
       {
         record = Record(record.key, same)
       }
@@ -159,8 +159,8 @@ package struct SnapshotDecoder: Sendable {
   /// Removes the builder from the dictionary, so that appending does not copy it.
   private mutating func takeBuilder<Record: StateRecord>(
     of _: Record.Type
-  ) -> OrderedTree<Record.Key, Record.Stored>.Builder {
-    typealias Builder = OrderedTree<Record.Key, Record.Stored>.Builder
+  ) -> BTree<Record.Leaf>.Builder {
+    typealias Builder = BTree<Record.Leaf>.Builder
     return builders.removeValue(forKey: Record.kind.field) as? Builder ?? Builder()
   }
 }

@@ -34,11 +34,7 @@ package struct RangeQuery: StateQuery {
   package func answer(from state: ClusterSnapshot) throws(ClusterError) -> MetadataPage {
     try state.requireMetadata(in: range.database)
     try mark?.check(range, in: state)
-    let run = state.metadataRecords.elements(in: range)
-    var page =
-      isReversed
-      ? state.page(of: run.reversed(), limit: limit, omitsValues: omitsValues)
-      : state.page(of: run, limit: limit, omitsValues: omitsValues)
+    var page = state.page(of: self)
     page.index = mark?.index ?? state.applied
     page.mark = page.next.map { last in
       ListingMark(after: mark, rest: isReversed ? range.before(last) : range.after(last), in: state)

@@ -16,7 +16,7 @@ extension HiddenKey {
   package static let kind = RecordKind(
     name: "hidden", plural: "hidden_keys", field: 25, level: .hidesKeys, moves: nil,
     shown: .compared)
-  package static var tree: TreePath<MetadataKey, Digested<MetadataRecord>> { \.hiddenKeys }
+  package static var tree: WritableKeyPath<ClusterSnapshot, KeyTree> { \.hiddenKeys }
   package static var parent: RecordParent<Self> { .cluster }
   package var key: MetadataKey { record.key }
 

@@ -62,7 +62,7 @@ extension MetadataKey {
   }
 }
 
-extension OrderedTree where Key == MetadataKey {
+extension BTree where Leaf.Key == MetadataKey {
   package func elements(under prefix: MetadataKey) -> Elements {
     elements(in: MetadataRange(under: prefix))
   }

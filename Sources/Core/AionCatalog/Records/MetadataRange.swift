@@ -112,7 +112,7 @@ extension [UInt8] {
   }
 }
 
-extension OrderedTree where Key == MetadataKey {
+extension BTree where Leaf.Key == MetadataKey {
   /// It takes two searches, however many elements there are.
   package func elements(in range: MetadataRange) -> Elements {
     let first = rank(of: MetadataKey(database: range.database, bytes: range.start))

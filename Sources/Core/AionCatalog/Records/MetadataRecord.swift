@@ -26,7 +26,7 @@ package struct MetadataRecord: StateRecord {
 extension MetadataRecord {
   package static let kind = RecordKind(
     name: "metadata", plural: "metadata", field: 14, level: 2, moves: nil, shown: .counted)
-  package static var tree: TreePath<MetadataKey, Digested<Self>> { \.metadataRecords }
+  package static var tree: WritableKeyPath<ClusterSnapshot, KeyTree> { \.metadataRecords }
   package var key: MetadataKey { MetadataKey(database: entry.database, bytes: entry.key) }
 
   package static var parent: RecordParent<Self> {
@@ -43,8 +43,17 @@ extension MetadataRecord {
   }
 
   package init(from reader: inout WireReader, names: inout NodeNames) throws(WireError) {
-    let message = try MessageFields(consuming: &reader)
-    entry = try Entry(message)
+    // One pass, because a snapshot has millions of these.
+    entry = Entry(database: DatabaseID(0), key: [], value: [], index: .zero)
+    while let field = try reader.next() {
+      switch field.number {
+      case 1: entry.database = DatabaseID(try reader.uint32(field))
+      case 2: entry.key = try reader.bytes(field)
+      case 3: entry.value = try reader.bytes(field)
+      case 4: entry.index = LogIndex(try reader.uint64(field))
+      default: try reader.skip(field)
+      }
+    }
   }
 
   package var title: String { key.words }
@@ -78,14 +87,6 @@ extension MetadataRecord {
   }
 }
 
-extension MetadataRecord.Entry {
-  fileprivate init(_ message: MessageFields) throws(WireError) {
-    self.init(
-      database: DatabaseID(try message.number32(1)), key: try message.bytes(2),
-      value: try message.bytes(3), index: LogIndex(try message.number(4)))
-  }
-}
-
 // Only an answer has the expiry in this message. A snapshot has it in an `ExpiryRecord`.
 extension MetadataEntry {
   fileprivate init(_ stored: MetadataRecord.Entry, expiry: KeyExpiry?) {
@@ -100,7 +101,8 @@ extension MetadataEntry {
   }
 
   init(_ message: MessageFields) throws(WireError) {
-    self.init(try MetadataRecord.Entry(message), expiry: try KeyExpiry(field: 5, of: message))
+    var reader = message.reader
+    self.init(try MetadataRecord(from: &reader).entry, expiry: try KeyExpiry(field: 5, of: message))
   }
 }
 
@@ -112,7 +114,7 @@ extension ClusterSnapshot {
 
   /// Nil if the key does not exist.
   package func metadataValue(of key: MetadataKey) -> [UInt8]? {
-    metadataRecords.read(key) { $0.record.entry.value }
+    metadataRecords.find(key) { $0.value(at: $1) }
   }
 
   /// Whether entries can be stored under this id: it is the cluster's, or that of a database.
@@ -126,15 +128,17 @@ extension ClusterSnapshot {
 
   /// Zero if the key does not exist.
   func metadataIndex(of key: MetadataKey) -> LogIndex {
-    metadataRecords.read(key) { $0.record.entry.index } ?? .zero
+    metadataRecords.find(key) { $0.index(at: $1) } ?? .zero
   }
 
   /// The entry with this key; nil if there is none.
   public func metadata(_ key: [UInt8], in database: DatabaseID = .cluster) -> MetadataEntry? {
     let key = MetadataKey(database: database, bytes: key)
     // A closure that used this state would copy all of it.
-    guard let stored = metadataRecords.read(key, { $0.record.entry }) else { return nil }
-    return MetadataEntry(stored, expiry: expiry(of: key))
+    let found = metadataRecords.find(key) { ($0.value(at: $1), $0.index(at: $1)) }
+    guard let (value, index) = found else { return nil }
+    return MetadataEntry(
+      database: database, key: key.bytes, value: value, index: index, expiry: expiry(of: key))
   }
 
   /// The entries whose keys begin with `prefix` and are above `after`.
@@ -146,24 +150,29 @@ extension ClusterSnapshot {
   ) -> MetadataPage {
     let range = MetadataRange(under: MetadataKey(database: database, bytes: prefix))
       .after(after.map(PagePosition.key))
-    return page(of: metadataRecords.elements(in: range), limit: limit, omitsValues: false)
+    return page(of: RangeQuery(range, limit: limit))
   }
 
-  func page(
-    of run: some Sequence<RecordTree<MetadataKey, MetadataRecord>.Element>, limit: Int,
-    omitsValues: Bool
-  ) -> MetadataPage {
+  /// The answer to a query, without a mark.
+  func page(of query: RangeQuery) -> MetadataPage {
+    var ranks = metadataRecords.elements(in: query.range).indices
     var page = MetadataPage(entries: [], next: nil, index: applied)
-    var length = 0
-    for (_, stored) in run {
-      guard page.entries.count < max(limit, 1), length < 1 << 20 else {
+    let limit = max(query.limit, 1)
+    page.entries.reserveCapacity(min(ranks.count, limit, 1_000))
+    var (leaf, place, length) = (KeyLeaf([]), 0, 0)
+    while let rank = query.isReversed ? ranks.popLast() : ranks.popFirst() {
+      guard page.entries.count < limit, length < 1 << 20 else {
         page.next = page.entries.last?.key
         break
       }
-      var record = stored.record
-      if omitsValues { record.entry.value = [] }
-      page.entries.append(entry(of: record))
-      length += record.length
+      place += query.isReversed ? -1 : 1
+      if !(0..<leaf.count).contains(place) { (leaf, place) = metadataRecords.root.leaf(at: rank) }
+      let (key, value) = (leaf.key(at: place), query.omitsValues ? [] : leaf.value(at: place))
+      length += key.bytes.count + value.count + MetadataRecord.overhead
+      page.entries.append(
+        MetadataEntry(
+          database: key.database, key: key.bytes, value: value, index: leaf.index(at: place),
+          expiry: expiry(of: key)))
     }
     return page
   }

@@ -11,9 +11,10 @@ package protocol StateRecord: Hashable, Sendable {
   associatedtype Key: Comparable & Sendable
   /// The form in which the tree stores a record. Only shards and hidden keys have their own.
   associatedtype Stored: StoredRecord = Digested<Self>
+  associatedtype Leaf: TreeLeaf where Leaf.Key == Key, Leaf.Value == Stored
 
   static var kind: RecordKind { get }
-  static var tree: TreePath<Key, Stored> { get }
+  static var tree: WritableKeyPath<ClusterSnapshot, BTree<Leaf>> { get }
   static var parent: RecordParent<Self> { get }
   var key: Key { get }
 
@@ -62,7 +63,7 @@ package protocol StateRecord: Hashable, Sendable {
   /// number of changes if one state was derived from the other.
   static func compare(
     _ old: ClusterSnapshot, with new: ClusterSnapshot, _ body: (_ old: Self?, _ new: Self?) -> Void)
-  static func remove(_ run: OrderedTree<Key, Stored>.Elements, from state: inout ClusterState)
+  static func remove(_ run: BTree<Leaf>.Elements, from state: inout ClusterState)
 }
 
 /// The property of a snapshot that stores the records of one kind.
@@ -116,7 +117,7 @@ extension StateRecord {
   /// The records of a database; none for a kind that belongs to the cluster.
   package static func run(
     in database: DatabaseID, of snapshot: ClusterSnapshot
-  ) -> OrderedTree<Key, Stored>.Elements {
+  ) -> BTree<Leaf>.Elements {
     let records = snapshot[keyPath: tree]
     guard case .database(let firstKey, _) = parent else {
       return .init(tree: records, ranks: 0..<0)

@@ -7,11 +7,7 @@ extension ClusterSnapshot {
   ///
   /// So a million writes to one key cost one leaf and one old value. The time follows the result.
   package func extraMemory(of earlier: ClusterSnapshot) -> ByteCount {
-    var bytes = earlier.metadataRecords.memory(beside: metadataRecords) { _, old, new in
-      // By address, because a state that was loaded anew has equal values, and shares none.
-      let isShared = new?.record.entry.value.isStored(with: old.record.entry.value) == true
-      return isShared ? 0 : old.record.length
-    }
+    var bytes = earlier.metadataRecords.memory(beside: metadataRecords)
     for kind in Self.recordKinds where kind != MetadataRecord.self {
       bytes += kind.memory(in: earlier, beside: self)
     }
@@ -36,13 +32,29 @@ extension StateRecord {
   }
 }
 
-extension OrderedTree {
+extension KeyTree {
+  fileprivate func memory(beside later: KeyTree) -> Int {
+    var bytes = 0
+    forEachLeaf(missingIn: later) { leaf in
+      bytes += leaf.size
+      for place in 0..<leaf.count {
+        guard let value = leaf.largeValue(at: place) else { continue }
+        // By address, because a state that was loaded anew has equal values, and shares none.
+        let new = later.find(leaf.key(at: place)) { $0.largeValue(at: $1) } ?? nil
+        if new?.isStored(with: value) != true { bytes += value.count }
+      }
+    }
+    return bytes
+  }
+}
+
+extension BTree {
   /// - Parameter content: The bytes outside of the leaf that only the old value has.
   fileprivate func memory(
-    beside later: OrderedTree, content: (Key, _ old: Value, _ new: Value?) -> Int = { _, _, _ in 0 }
+    beside later: BTree, content: (Key, _ old: Value, _ new: Value?) -> Int = { _, _, _ in 0 }
   ) -> Int {
     // A leaf is two thirds full on average.
-    let slot = MemoryLayout<Entry>.stride * 3 / 2
+    let slot = MemoryLayout<Element>.stride * 3 / 2
     var bytes = 0
     later.compare(with: self) { key, old, new in
       if let old { bytes += slot + content(key, old, new) }

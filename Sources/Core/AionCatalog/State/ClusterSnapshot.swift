@@ -35,7 +35,7 @@ public struct ClusterSnapshot: Sendable {
   package var policyRecords = RecordTree<FoldedName, PlacementPolicy>()
   package var policyAttachments = RecordTree<DatabaseID, PolicyAttachment>()
   package var nodeAttributeRecords = RecordTree<NodeID, NodeAttributes>()
-  package var metadataRecords = RecordTree<MetadataKey, MetadataRecord>()
+  package var metadataRecords = KeyTree()
   package var txnStarts = RecordTree<TxnID, TxnStart>()
   package var clusterRecords = RecordTree<DatabaseID, ClusterRecord>()
   package var hostRecords = RecordTree<NodeID, HostRecord>()
@@ -46,7 +46,7 @@ public struct ClusterSnapshot: Sendable {
   package var timelines = RecordTree<LogIndex, Timeline>()
   package var diskRecords = RecordTree<NodeID, DiskEvidence>()
   package var keyClaims = RecordTree<KeyClaim.Key, KeyClaim>()
-  package var hiddenKeys = RecordTree<MetadataKey, MetadataRecord>()
+  package var hiddenKeys = KeyTree()
   package var expiries = RecordTree<MetadataKey, ExpiryRecord>()
   package var sequences = RecordTree<MetadataKey, SequenceRecord>()
 

@@ -80,7 +80,7 @@ extension ClusterState {
 
   private mutating func takeHiddenKeys(
     of database: DatabaseID
-  ) -> RecordTree<MetadataKey, MetadataRecord> {
+  ) -> KeyTree {
     let all = MetadataKey(database: database, bytes: [])
     return snapshot.hiddenKeys.extract(ranks: snapshot.hiddenKeys.elements(under: all).indices)
   }
@@ -88,12 +88,13 @@ extension ClusterState {
   /// Takes keys out of the digest that have left their tree.
   ///
   /// - Returns: The sum of their lengths.
-  private mutating func discard(_ keys: consuming RecordTree<MetadataKey, MetadataRecord>) -> Int {
+  private mutating func discard(_ keys: consuming KeyTree) -> Int {
     guard !keys.isEmpty else { return 0 }
     var (length, digest) = (0, snapshot.recordDigest)
-    keys.elements.forEachValue { stored in
-      length += stored.record.length
-      digest.subtract(stored.hash)
+    keys.elements.forEachLeaf { leaf, _ in
+      let totals = leaf.totals
+      length += totals.length
+      digest.subtract(totals.digest)
     }
     snapshot.recordDigest = digest
     effects.changedRecords = true

@@ -171,7 +171,7 @@ extension ClusterState {
 
 extension StateRecord {
   package static func remove(
-    _ run: OrderedTree<Key, Stored>.Elements, from state: inout ClusterState
+    _ run: BTree<Leaf>.Elements, from state: inout ClusterState
   ) {
     guard let first = run.first?.key, let last = run.last?.key else { return }
     for (key, stored) in run { state.forget(Self(key, stored), stored.hash) }

@@ -104,7 +104,7 @@ package struct ListingChanges: Sendable {
   }
 }
 
-extension OrderedTree where Key == MetadataKey {
+extension BTree where Leaf.Key == MetadataKey {
   fileprivate mutating func removeAll(in range: MetadataRange) {
     let run = elements(in: range)
     guard let first = run.first?.key, let last = run.last?.key else { return }

@@ -170,7 +170,7 @@ extension Form<[String]> {
   static let reasons = shape("Reasons") { Property("reasons", .list(of: .text)) { $0 } }
 }
 
-extension OrderedTree {
+extension BTree {
   func after(_ key: Key?) -> Elements { elements(fromRank: key.map { rank(after: $0) } ?? 0) }
 }
 

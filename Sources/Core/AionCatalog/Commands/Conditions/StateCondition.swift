@@ -97,11 +97,11 @@ extension StateCondition {
     case .key(let key, _): return Self(.key(key, index: state.metadataIndex(of: key)))
     case .prefix(let prefix, _, _):
       let run = state.metadataRecords.elements(under: prefix)
-      return Self(.prefix(prefix, count: run.count, highest: Self.highestIndex(in: run)))
+      return Self(.prefix(prefix, count: run.count, highest: run.highestIndex))
     case .range(let range, _, let highest):
       let run = state.metadataRecords.elements(in: range)
       return Self(
-        .range(range, count: run.count, highest: highest.map { _ in Self.highestIndex(in: run) }))
+        .range(range, count: run.count, highest: highest.map { _ in run.highestIndex }))
     case .database(.id(let id), _): return Self(.database(.id(id), is: state.database(id)))
     case .database(.name(let name), _):
       return Self(.database(.name(name), is: state.database(named: name)))
@@ -109,14 +109,6 @@ extension StateCondition {
       let found = state.table(named: table.name, in: table.database, schema: table.schema)
       return Self(.table(table, is: found?.key.relation))
     }
-  }
-
-  private static func highestIndex(
-    in run: RecordTree<MetadataKey, MetadataRecord>.Elements
-  ) -> LogIndex {
-    var highest = LogIndex.zero
-    run.forEachValue { highest = max(highest, $0.record.entry.index) }
-    return highest
   }
 
   /// The checks that need no state. They also keep the text of a refusal short.

@@ -21,11 +21,7 @@ extension MetadataRange: ListedRange {
   }
 
   package func hasWrite(after index: LogIndex, in state: ClusterSnapshot) -> Bool {
-    var highest = LogIndex.zero
-    state.metadataRecords.elements(in: self).forEachValue {
-      highest = max(highest, $0.record.entry.index)
-    }
-    return highest > index
+    state.metadataRecords.elements(in: self).highestIndex > index
   }
 }
 

@@ -8,7 +8,11 @@
 /// `n` is the number of elements: lookup, insertion, removal, rank and selection are O(log n).
 /// Its functions are inlinable, because they take ten times as long unless they are specialized.
 @usableFromInline
-package struct OrderedTree<Key: Comparable & Sendable, Value: Sendable>: Sendable {
+package struct BTree<Leaf: TreeLeaf>: Sendable {
+  @usableFromInline
+  package typealias Key = Leaf.Key
+  @usableFromInline
+  package typealias Value = Leaf.Value
   @usableFromInline
   package typealias Element = (key: Key, value: Value)
 
@@ -24,37 +28,43 @@ package struct OrderedTree<Key: Comparable & Sendable, Value: Sendable>: Sendabl
 
   @inlinable
   package subscript(key: Key) -> Value? {
-    get { root.read(key) { $0 } }
+    get { read(key) { $0 } }
     set { if let newValue { updateValue(newValue, forKey: key) } else { removeValue(forKey: key) } }
   }
 
   @inlinable
-  package func contains(_ key: Key) -> Bool { root.read(key) { _ in } != nil }
+  package func contains(_ key: Key) -> Bool { find(key) { _, _ in } != nil }
 
   /// A part of the value under `key`. The value is not copied for it.
   @inlinable
-  package func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? { root.read(key, part) }
+  package func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? {
+    find(key) { leaf, place in leaf.read(at: place, part) }
+  }
+
+  /// Calls `body` with the leaf that has `key`, and its place there; nil if there is none.
+  @inlinable
+  package func find<Part>(_ key: Key, _ body: (Leaf, Int) -> Part) -> Part? {
+    root.find(Leaf.bound(of: key), body)
+  }
 }
 
-extension OrderedTree {
-  /// A leaf holds entries and no children, an inner node children and no entries.
+extension BTree {
+  /// A node has either elements in its leaf, or children.
   ///
   /// Nodes are stored in arrays, which provide sharing, copy-on-write and `Sendable`.
   @usableFromInline
   struct Node: Sendable {
-    @usableFromInline var entries: [Entry]
+    @usableFromInline var leaf: Leaf
     @usableFromInline var children: [Child]
 
     @inlinable
-    init(entries: [Entry] = [], children: [Child] = []) {
-      self.entries = entries
+    init(leaf: Leaf = Leaf([]), children: [Child] = []) {
+      self.leaf = leaf
       self.children = children
     }
 
-    /// Wider nodes make reads and single writes cheaper. They make writes more expensive while a
-    /// snapshot is held.
     @inlinable
-    static var maximumEntries: Int { 32 }
+    static var maximumEntries: Int { Leaf.capacity }
     @inlinable
     static var minimumEntries: Int { maximumEntries / 4 }
     @inlinable
@@ -64,64 +74,37 @@ extension OrderedTree {
   }
 
   @usableFromInline
-  struct Entry: Sendable {
-    @usableFromInline var key: Key
-    @usableFromInline var value: Value
-
-    @inlinable
-    init(key: Key, value: Value) {
-      self.key = key
-      self.value = value
-    }
-  }
-
-  @usableFromInline
   struct Child: Sendable {
     /// A lower bound of the keys in this child and in those after it. After a removal it may be
     /// lower than the lowest key.
-    @usableFromInline var lowest: Key
+    @usableFromInline var lowest: Leaf.Bound
     @usableFromInline var count: Int
     @usableFromInline var node: Node
   }
 }
 
-extension OrderedTree.Node {
+extension BTree.Node {
   @inlinable
   var isLeaf: Bool { children.isEmpty }
 
   @inlinable
   var count: Int {
-    isLeaf ? entries.count : children.reduce(0) { $0 + $1.count }
+    isLeaf ? leaf.count : children.reduce(0) { $0 + $1.count }
   }
 
   @inlinable
-  func read<Part>(_ key: Key, _ part: (Value) -> Part) -> Part? {
+  func find<Part>(_ key: Leaf.Bound, _ body: (Leaf, Int) -> Part) -> Part? {
     guard isLeaf else {
       // The child is read in place: copying it would cost two reference counts for each level.
-      return children.withUnsafeBufferPointer { $0[childIndex(for: key)].node.read(key, part) }
+      return children.withUnsafeBufferPointer { $0[childIndex(for: key)].node.find(key, body) }
     }
-    let index = lowerBound(of: key)
-    return entries.withUnsafeBufferPointer {
-      index < $0.count && $0[index].key == key ? part($0[index].value) : nil
-    }
-  }
-
-  /// The number of entries of this leaf whose key is less than `key`.
-  @inlinable
-  func lowerBound(of key: Key) -> Int {
-    entries.withUnsafeBufferPointer { entries in
-      var (low, high) = (0, entries.count)
-      while low < high {
-        let middle = (low + high) / 2
-        if entries[middle].key < key { low = middle + 1 } else { high = middle }
-      }
-      return low
-    }
+    let (place, isFound) = leaf.search(key)
+    return isFound ? body(leaf, place) : nil
   }
 
   /// The only child that can hold `key`.
   @inlinable
-  func childIndex(for key: Key) -> Int {
+  func childIndex(for key: Leaf.Bound) -> Int {
     children.withUnsafeBufferPointer { children in
       var (low, high) = (1, children.count)
       while low < high {

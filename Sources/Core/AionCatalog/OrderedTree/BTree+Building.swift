@@ -1,7 +1,7 @@
-extension OrderedTree {
+extension BTree {
   /// A new tree of the elements whose keys are included, in O(n).
   @inlinable
-  package func filter(_ isIncluded: (Key) -> Bool) -> OrderedTree {
+  package func filter(_ isIncluded: (Key) -> Bool) -> BTree {
     var builder = Builder()
     for (key, value) in elements where isIncluded(key) { _ = builder.append(key, value) }
     return builder.finish()
@@ -15,7 +15,7 @@ extension OrderedTree {
   @usableFromInline
   package struct Builder: Sendable {
     @usableFromInline var leaves: [Child] = []
-    @usableFromInline var entries: [Entry] = []
+    @usableFromInline var entries: [TreeEntry<Key, Value>] = []
     @usableFromInline var last: Key?
 
     @inlinable
@@ -26,14 +26,14 @@ extension OrderedTree {
     package mutating func append(_ key: Key, _ value: Value) -> Bool {
       if let last, !(last < key) { return false }
       if entries.count == Self.fill { closeLeaf() }
-      entries.append(Entry(key: key, value: value))
+      entries.append(TreeEntry(key: key, value: value))
       last = key
       return true
     }
 
     @inlinable
-    package mutating func finish() -> OrderedTree {
-      var tree = OrderedTree()
+    package mutating func finish() -> BTree {
+      var tree = BTree()
       guard !entries.isEmpty else { return tree }
       closeLeaf()
       balanceTail(of: &leaves)
@@ -52,7 +52,7 @@ extension OrderedTree {
 
     @inlinable
     mutating func closeLeaf() {
-      leaves.append(Child(node: Node(entries: entries)))
+      leaves.append(Child(node: Node(leaf: Leaf(entries))))
       entries = []
       entries.reserveCapacity(Self.fill)
     }
@@ -62,14 +62,10 @@ extension OrderedTree {
       guard let short = leaves.last, leaves.count > 1, short.count < Node.minimumEntries
       else { return }
       leaves.removeLast()
-      let joined = leaves.removeLast().node.entries + short.node.entries
-      if joined.count <= Node.maximumEntries {
-        leaves.append(Child(node: Node(entries: joined)))
-      } else {
-        let middle = joined.count / 2
-        leaves.append(Child(node: Node(entries: Array(joined[..<middle]))))
-        leaves.append(Child(node: Node(entries: Array(joined[middle...]))))
-      }
+      var joined = leaves.removeLast().node
+      let upper = joined.absorb(short.node)
+      leaves.append(Child(node: joined))
+      if let upper { leaves.append(upper) }
     }
 
     /// Distributes the children evenly, so that no parent has too few.

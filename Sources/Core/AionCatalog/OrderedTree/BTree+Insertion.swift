@@ -1,10 +1,10 @@
-extension OrderedTree {
+extension BTree {
   /// Stores `value` under `key`, and returns the value that it replaces.
   @discardableResult
   @inlinable
   package mutating func updateValue(_ value: Value, forKey key: Key) -> Value? {
     var replaced: Value?
-    if let sibling = root.update(value, forKey: key, replaced: &replaced) {
+    if let sibling = root.update(value, forKey: Leaf.bound(of: key), replaced: &replaced) {
       root = Node(joining: Child(node: root), sibling)
     }
     return replaced
@@ -16,43 +16,42 @@ extension OrderedTree {
   @discardableResult
   @inlinable
   package mutating func changeValue(forKey key: Key, _ change: (inout Value) -> Void) -> Bool {
-    root.changeValue(forKey: key, change)
+    root.changeValue(forKey: Leaf.bound(of: key), change)
   }
 }
 
-extension OrderedTree.Node {
+extension BTree.Node {
   @inlinable
   mutating func changeValue(
-    forKey key: Key, _ change: (inout Value) -> Void
+    forKey key: Leaf.Bound, _ change: (inout Leaf.Value) -> Void
   ) -> Bool {
     guard isLeaf else {
       return children[childIndex(for: key)].node.changeValue(forKey: key, change)
     }
-    let index = lowerBound(of: key)
-    guard index < entries.count, entries[index].key == key else { return false }
-    change(&entries[index].value)
-    return true
+    let (place, isFound) = leaf.search(key)
+    if isFound { leaf.change(at: place, change) }
+    return isFound
   }
 
   /// - Returns: The right half of this node if it had to be split. The parent must insert it.
   @inlinable
   mutating func update(
-    _ value: Value, forKey key: Key, replaced: inout Value?
-  ) -> OrderedTree.Child? {
+    _ value: Leaf.Value, forKey key: Leaf.Bound, replaced: inout Leaf.Value?
+  ) -> BTree.Child? {
     guard isLeaf else { return updateChild(value, forKey: key, replaced: &replaced) }
-    let index = lowerBound(of: key)
-    if index < entries.count, entries[index].key == key {
-      replaced = exchange(&entries[index].value, with: value)
+    let (place, isFound) = leaf.search(key)
+    if isFound {
+      replaced = leaf.replace(at: place, with: value, for: key)
       return nil
     }
-    entries.insert(OrderedTree.Entry(key: key, value: value), at: index)
-    return entries.count > Self.maximumEntries ? splitLeaf() : nil
+    leaf.insert(value, for: key, at: place)
+    return leaf.count > Self.maximumEntries ? splitLeaf() : nil
   }
 
   @inlinable
   mutating func updateChild(
-    _ value: Value, forKey key: Key, replaced: inout Value?
-  ) -> OrderedTree.Child? {
+    _ value: Leaf.Value, forKey key: Leaf.Bound, replaced: inout Leaf.Value?
+  ) -> BTree.Child? {
     let index = childIndex(for: key)
     let sibling = children[index].node.update(value, forKey: key, replaced: &replaced)
     if key < children[index].lowest { children[index].lowest = key }
@@ -66,32 +65,32 @@ extension OrderedTree.Node {
   }
 
   @inlinable
-  mutating func splitLeaf() -> OrderedTree.Child {
-    let middle = entries.count / 2
-    let right = OrderedTree.Node(entries: Array(entries[middle...]))
-    entries.removeSubrange(middle...)
-    return OrderedTree.Child(node: right)
+  mutating func splitLeaf() -> BTree.Child {
+    let upper = leaf.count / 2..<leaf.count
+    let right = BTree.Node(leaf: leaf.slice(upper))
+    leaf.removeSubrange(upper)
+    return BTree.Child(node: right)
   }
 
   @inlinable
-  mutating func splitInner() -> OrderedTree.Child {
+  mutating func splitInner() -> BTree.Child {
     let middle = children.count / 2
-    let right = OrderedTree.Node(children: Array(children[middle...]))
+    let right = BTree.Node(children: Array(children[middle...]))
     children.removeSubrange(middle...)
-    return OrderedTree.Child(node: right)
+    return BTree.Child(node: right)
   }
 
   @inlinable
-  init(joining left: OrderedTree.Child, _ right: OrderedTree.Child) {
+  init(joining left: BTree.Child, _ right: BTree.Child) {
     self.init(children: [left, right])
   }
 }
 
-extension OrderedTree.Child {
+extension BTree.Child {
   /// Wraps a node that is not empty.
   @inlinable
-  init(node: OrderedTree.Node) {
-    lowest = node.isLeaf ? node.entries[0].key : node.children[0].lowest
+  init(node: BTree.Node) {
+    lowest = node.isLeaf ? Leaf.bound(of: node.leaf.key(at: 0)) : node.children[0].lowest
     count = node.count
     self.node = node
   }

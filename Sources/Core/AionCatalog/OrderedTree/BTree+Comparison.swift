@@ -1,11 +1,10 @@
-extension OrderedTree {
+extension BTree {
   /// Calls `body` for every key whose value may differ between the two trees, in ascending order,
   /// with the old and the new value. A value is nil if that tree does not have the key.
   ///
   /// Nodes that both trees share are skipped. So the time for comparing a tree with an earlier copy
   /// depends on the number of changes. `body` also gets some unchanged neighbours of changes.
-  package func compare(with older: OrderedTree, _ body: (Key, _ old: Value?, _ new: Value?) -> Void)
-  {
+  package func compare(with older: BTree, _ body: (Key, _ old: Value?, _ new: Value?) -> Void) {
     var (old, new) = (Frontier(of: older), Frontier(of: self))
     while true {
       switch (old.subtree, new.subtree) {
@@ -29,6 +28,18 @@ extension OrderedTree {
     }
   }
 
+  /// Calls `body` for each leaf that the other tree does not share. The time follows their number.
+  func forEachLeaf(missingIn other: BTree, _ body: (Leaf) -> Void) {
+    func visit(_ node: Node) {
+      var first = node
+      while !first.isLeaf { first = first.children[0].node }
+      guard !other.root.has(node, around: Leaf.bound(of: first.leaf.key(at: 0))) else { return }
+      if node.isLeaf { body(node.leaf) }
+      for child in node.children { visit(child.node) }
+    }
+    if !isEmpty { visit(root) }
+  }
+
   /// The part of a tree that is not compared yet: the remaining entries of the last opened leaf,
   /// then subtrees.
   private struct Frontier {
@@ -42,25 +53,35 @@ extension OrderedTree {
       }
     }
 
-    private var entries: ArraySlice<Entry> = []
+    private var leaf = Leaf([])
+    private var places = 0..<0
+    /// The element at the first of `places`.
+    private var first: Element?
     /// In reverse order: the last one is the next.
     private var subtrees: [Subtree] = []
 
-    init(of tree: OrderedTree) {
+    init(of tree: BTree) {
       if !tree.isEmpty { subtrees = [Subtree(node: tree.root, height: tree.height)] }
     }
 
     /// The next subtree; nil while there are entries before it, and at the end.
-    var subtree: Subtree? { entries.isEmpty ? subtrees.last : nil }
+    var subtree: Subtree? { first == nil ? subtrees.last : nil }
 
     mutating func skip() { subtrees.removeLast() }
 
     mutating func open() {
       let opened = subtrees.removeLast()
-      entries = opened.node.entries[...]
+      leaf = opened.node.leaf
+      places = 0..<leaf.count
+      first = places.first.map(leaf.element)
       for child in opened.node.children.reversed() {
         subtrees.append(Subtree(node: child.node, height: opened.height - 1))
       }
+    }
+
+    private mutating func removeFirst() {
+      places.removeFirst()
+      first = places.first.map(leaf.element)
     }
 
     /// Removes the entry with the lower key, or both entries if their keys are equal; nil at the
@@ -68,36 +89,32 @@ extension OrderedTree {
     static func next(
       _ old: inout Frontier, _ new: inout Frontier
     ) -> (key: Key, old: Value?, new: Value?)? {
-      switch (old.entries.first, new.entries.first) {
+      switch (old.first, new.first) {
       case (nil, nil): return nil
       case (let left?, let right?) where left.key == right.key:
-        old.entries.removeFirst()
-        new.entries.removeFirst()
+        old.removeFirst()
+        new.removeFirst()
         return (left.key, left.value, right.value)
       case (let left?, let right) where right.map({ left.key < $0.key }) ?? true:
-        old.entries.removeFirst()
+        old.removeFirst()
         return (left.key, left.value, nil)
-      default:
-        let right = new.entries.removeFirst()
-        return (right.key, nil, right.value)
+      case (_, let right):
+        new.removeFirst()
+        return right.map { ($0.key, nil, $0.value) }
       }
     }
   }
 }
 
-extension OrderedTree.Node {
+extension BTree.Node {
   /// Whether both are the same node in memory. If so, they are equal as long as both are held.
   fileprivate func isStored(with other: Self) -> Bool {
-    isLeaf ? entries.isStored(with: other.entries) : children.isStored(with: other.children)
+    isLeaf ? leaf.isStored(with: other.leaf) : children.isStored(with: other.children)
   }
-}
 
-extension Array {
-  func isStored(with other: Self) -> Bool {
-    withUnsafeBufferPointer { own in
-      other.withUnsafeBufferPointer { other in
-        own.baseAddress == other.baseAddress && own.count == other.count
-      }
-    }
+  /// Whether that very node is on the path to a key.
+  fileprivate func has(_ node: Self, around key: Leaf.Bound) -> Bool {
+    if isLeaf == node.isLeaf, isStored(with: node) { return true }
+    return !isLeaf && children[childIndex(for: key)].node.has(node, around: key)
   }
 }

@@ -1,14 +1,14 @@
-extension OrderedTree {
+extension BTree {
   /// The number of keys less than `key`.
   @inlinable
   package func rank(of key: Key) -> Int {
-    root.rank(of: key, withEqual: false)
+    root.rank(of: Leaf.bound(of: key), withEqual: false)
   }
 
   /// The number of keys less than or equal to `key`.
   @inlinable
   package func rank(after key: Key) -> Int {
-    root.rank(of: key, withEqual: true)
+    root.rank(of: Leaf.bound(of: key), withEqual: true)
   }
 
   /// The element with exactly `rank` smaller keys.
@@ -18,7 +18,7 @@ extension OrderedTree {
   package func element(at rank: Int) -> Element {
     precondition(rank >= 0 && rank < count, "rank \(rank) is outside 0..<\(count)")
     let (leaf, offset) = root.leaf(at: rank)
-    return (leaf[offset].key, leaf[offset].value)
+    return leaf.element(at: offset)
   }
 
   @inlinable
@@ -28,7 +28,7 @@ extension OrderedTree {
 
   /// The lowest key that is not less than `key`.
   @inlinable
-  package func firstKey(from key: Key) -> Key? { root.firstKey(from: key) }
+  package func firstKey(from key: Key) -> Key? { root.firstKey(from: Leaf.bound(of: key)) }
 
   /// The elements from one key through another.
   @inlinable
@@ -47,9 +47,9 @@ extension OrderedTree {
   package var elements: Elements { Elements(tree: self, ranks: 0..<count) }
 }
 
-extension OrderedTree.Node {
+extension BTree.Node {
   @inlinable
-  func firstKey(from key: Key) -> Key? {
+  func firstKey(from key: Leaf.Bound) -> Leaf.Key? {
     guard isLeaf else {
       return children.withUnsafeBufferPointer { children in
         for index in childIndex(for: key)..<children.count {
@@ -58,48 +58,36 @@ extension OrderedTree.Node {
         return nil
       }
     }
-    let index = lowerBound(of: key)
-    return index < entries.count ? entries[index].key : nil
+    let place = leaf.search(key).place
+    return place < leaf.count ? leaf.key(at: place) : nil
   }
 
   /// The number of keys less than `key`, or also those equal to it.
   @inlinable
-  func rank(of key: Key, withEqual: Bool) -> Int {
+  func rank(of key: Leaf.Bound, withEqual: Bool) -> Int {
     guard isLeaf else {
+      let index = childIndex(for: key)
       return children.withUnsafeBufferPointer { children in
-        var index = 0
-        var rank = 0
-        while index + 1 < children.count, children[index + 1].lowest.isBelow(key, withEqual) {
-          rank += children[index].count
-          index += 1
-        }
-        return rank + children[index].node.rank(of: key, withEqual: withEqual)
+        var rank = children[index].node.rank(of: key, withEqual: withEqual)
+        for earlier in 0..<index { rank += children[earlier].count }
+        return rank
       }
     }
-    var low = 0
-    var high = entries.count
-    while low < high {
-      let middle = (low + high) / 2
-      if entries[middle].key.isBelow(key, withEqual) { low = middle + 1 } else { high = middle }
-    }
-    return low
+    let (place, isFound) = leaf.search(key)
+    return isFound && withEqual ? place + 1 : place
   }
 
   /// - Parameter ranks: Counted from the first element of this node. They may reach beyond it.
   @inlinable
-  func forEachValue(at ranks: Range<Int>, _ body: (borrowing Value) -> Void) {
-    guard !isLeaf else {
-      return entries.withUnsafeBufferPointer { entries in
-        for place in ranks.clamped(to: entries.indices) { body(entries[place].value) }
-      }
-    }
+  func forEachLeaf(at ranks: Range<Int>, _ body: (Leaf, Range<Int>) -> Void) {
+    guard !isLeaf else { return body(leaf, ranks.clamped(to: 0..<leaf.count)) }
     children.withUnsafeBufferPointer { children in
       var first = 0
       for place in children.indices where first < ranks.upperBound {
         let end = first + children[place].count
         if end > ranks.lowerBound {
           let own = (ranks.lowerBound - first)..<(ranks.upperBound - first)
-          children[place].node.forEachValue(at: own, body)
+          children[place].node.forEachLeaf(at: own, body)
         }
         first = end
       }
@@ -108,8 +96,8 @@ extension OrderedTree.Node {
 
   /// The leaf that holds the element of this rank, and its place there.
   @inlinable
-  func leaf(at rank: Int) -> (entries: [OrderedTree.Entry], offset: Int) {
-    guard !isLeaf else { return (entries, rank) }
+  func leaf(at rank: Int) -> (leaf: Leaf, offset: Int) {
+    guard !isLeaf else { return (leaf, rank) }
     return children.withUnsafeBufferPointer { children in
       var index = 0
       var rest = rank
@@ -122,22 +110,15 @@ extension OrderedTree.Node {
   }
 }
 
-extension Comparable {
-  @inlinable
-  func isBelow(_ other: Self, _ withEqual: Bool) -> Bool {
-    withEqual ? !(other < self) : self < other
-  }
-}
-
-extension OrderedTree {
+extension BTree {
   /// A run of a tree's elements in the order of their keys; its indices are ranks in the tree.
   @usableFromInline
   package struct Elements: RandomAccessCollection, Sendable {
-    @usableFromInline package let tree: OrderedTree
+    @usableFromInline package let tree: BTree
     @usableFromInline let ranks: Range<Int>
 
     @inlinable
-    init(tree: OrderedTree, ranks: Range<Int>) {
+    init(tree: BTree, ranks: Range<Int>) {
       self.tree = tree
       self.ranks = ranks
     }
@@ -156,20 +137,28 @@ extension OrderedTree {
     /// Unlike the iterator, it copies no element.
     @inlinable
     package func forEachValue(_ body: (borrowing Value) -> Void) {
-      tree.root.forEachValue(at: ranks, body)
+      forEachLeaf { leaf, places in
+        for place in places { leaf.read(at: place) { body($0) } }
+      }
+    }
+
+    /// Calls `body` with each leaf of the run, and the places that the run has there.
+    @inlinable
+    package func forEachLeaf(_ body: (Leaf, Range<Int>) -> Void) {
+      tree.root.forEachLeaf(at: ranks, body)
     }
   }
 
   /// Finds each leaf by its rank, and so need not hold the path to it.
   @usableFromInline
   package struct Iterator: IteratorProtocol, Sendable {
-    @usableFromInline let tree: OrderedTree
+    @usableFromInline let tree: BTree
     @usableFromInline var rest: Range<Int>
-    @usableFromInline var entries: [Entry] = []
+    @usableFromInline var leaf = Leaf([])
     @usableFromInline var offset = 0
 
     @inlinable
-    init(tree: OrderedTree, ranks: Range<Int>) {
+    init(tree: BTree, ranks: Range<Int>) {
       self.tree = tree
       rest = ranks
     }
@@ -177,11 +166,10 @@ extension OrderedTree {
     @inlinable
     package mutating func next() -> Element? {
       guard !rest.isEmpty else { return nil }
-      if offset == entries.count { (entries, offset) = tree.root.leaf(at: rest.lowerBound) }
-      let entry = entries[offset]
+      if offset == leaf.count { (leaf, offset) = tree.root.leaf(at: rest.lowerBound) }
       offset += 1
       rest = (rest.lowerBound + 1)..<rest.upperBound
-      return (entry.key, entry.value)
+      return leaf.element(at: offset - 1)
     }
   }
 }

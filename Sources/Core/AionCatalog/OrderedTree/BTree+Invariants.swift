@@ -1,4 +1,4 @@
-extension OrderedTree {
+extension BTree {
   /// The number of levels, 1 for a lone leaf.
   package var height: Int {
     var height = 1
@@ -21,15 +21,15 @@ extension OrderedTree {
   }
 }
 
-extension OrderedTree.Node {
+extension BTree.Node {
   /// - Returns: The number of elements, counted one by one.
   fileprivate func check(isRoot: Bool, height: Int) -> Int {
-    precondition(entries.isEmpty || children.isEmpty, "a node with both entries and children")
+    precondition(leaf.count == 0 || children.isEmpty, "a node with both entries and children")
     guard !isLeaf else {
       precondition(height == 1, "a leaf \(height - 1) levels above the others")
-      precondition(isRoot || entries.count >= Self.minimumEntries, "leaf of \(entries.count)")
-      precondition(entries.count <= Self.maximumEntries, "leaf of \(entries.count)")
-      return entries.count
+      precondition(isRoot || leaf.count >= Self.minimumEntries, "leaf of \(leaf.count)")
+      precondition(leaf.count <= Self.maximumEntries, "leaf of \(leaf.count)")
+      return leaf.count
     }
     precondition(
       children.count >= (isRoot ? 2 : Self.minimumChildren), "\(children.count) children")
@@ -48,11 +48,12 @@ extension OrderedTree.Node {
     return total
   }
 
-  private var lowestKey: Key {
-    isLeaf ? entries[0].key : children[0].node.lowestKey
+  private var lowestKey: Leaf.Bound {
+    isLeaf ? Leaf.bound(of: leaf.key(at: 0)) : children[0].node.lowestKey
   }
 
-  private var highestKey: Key {
-    isLeaf ? entries[entries.count - 1].key : children[children.count - 1].node.highestKey
+  private var highestKey: Leaf.Bound {
+    isLeaf
+      ? Leaf.bound(of: leaf.key(at: leaf.count - 1)) : children[children.count - 1].node.highestKey
   }
 }

@@ -1,9 +1,9 @@
-extension OrderedTree {
+extension BTree {
   /// Removes `key`, and returns its value.
   @discardableResult
   @inlinable
   package mutating func removeValue(forKey key: Key) -> Value? {
-    guard let removed = root.removeValue(forKey: key) else { return nil }
+    guard let removed = root.removeValue(forKey: Leaf.bound(of: key)) else { return nil }
     if root.children.count == 1 { root = root.children[0].node }
     return removed
   }
@@ -13,31 +13,29 @@ extension OrderedTree {
   /// - Parameter removed: Called with each of their values, in the order of the keys.
   @inlinable
   package mutating func removeAll(in range: ClosedRange<Key>, _ removed: (Value) -> Void) {
+    let bounds = Leaf.bound(of: range.lowerBound)...Leaf.bound(of: range.upperBound)
     while true {
-      let run = root.removeRun(in: range, removed)
+      let run = root.removeRun(in: bounds, removed)
       if root.children.count == 1 { root = root.children[0].node }
       if run.count == 0 || run.isLast { return }
     }
   }
 }
 
-extension OrderedTree.Node {
+extension BTree.Node {
   /// Removes the keys of a range from the first leaf that has any.
   ///
   /// - Returns: Their number, and whether that leaf has a key above the range.
   @inlinable
   mutating func removeRun(
-    in range: ClosedRange<Key>, _ removed: (Value) -> Void
+    in range: ClosedRange<Leaf.Bound>, _ removed: (Leaf.Value) -> Void
   ) -> (count: Int, isLast: Bool) {
     guard !isLeaf else {
-      let start = lowerBound(of: range.lowerBound)
-      var end = start
-      while end < entries.count, entries[end].key <= range.upperBound {
-        removed(entries[end].value)
-        end += 1
-      }
-      defer { if end > start { entries.removeSubrange(start..<end) } }
-      return (end - start, end < entries.count)
+      let last = leaf.search(range.upperBound)
+      let places = leaf.search(range.lowerBound).place..<last.place + (last.isFound ? 1 : 0)
+      for place in places { leaf.read(at: place, removed) }
+      defer { if !places.isEmpty { leaf.removeSubrange(places) } }
+      return (places.count, places.upperBound < leaf.count)
     }
     var index = childIndex(for: range.lowerBound)
     while index < children.count, index == 0 || children[index].lowest <= range.upperBound {
@@ -50,15 +48,14 @@ extension OrderedTree.Node {
   }
 
   @inlinable
-  mutating func removeValue(forKey key: Key) -> Value? {
+  mutating func removeValue(forKey key: Leaf.Bound) -> Leaf.Value? {
     guard isLeaf else { return removeFromChild(key) }
-    let index = lowerBound(of: key)
-    guard index < entries.count, entries[index].key == key else { return nil }
-    return entries.remove(at: index).value
+    let (place, isFound) = leaf.search(key)
+    return isFound ? leaf.remove(at: place) : nil
   }
 
   @inlinable
-  mutating func removeFromChild(_ key: Key) -> Value? {
+  mutating func removeFromChild(_ key: Leaf.Bound) -> Leaf.Value? {
     let index = childIndex(for: key)
     guard let removed = children[index].node.removeValue(forKey: key) else { return nil }
     noteRemoval(of: 1, fromChild: index)
@@ -73,7 +70,7 @@ extension OrderedTree.Node {
 
   @inlinable
   var isTooSmall: Bool {
-    isLeaf ? entries.count < Self.minimumEntries : children.count < Self.minimumChildren
+    isLeaf ? leaf.count < Self.minimumEntries : children.count < Self.minimumChildren
   }
 
   /// Merges a child that has become too small with a neighbour. If the result is too large for one
@@ -94,10 +91,10 @@ extension OrderedTree.Node {
   ///
   /// - Returns: The right half if the result had to be split.
   @inlinable
-  mutating func absorb(_ right: OrderedTree.Node) -> OrderedTree.Child? {
+  mutating func absorb(_ right: BTree.Node) -> BTree.Child? {
     if isLeaf {
-      entries.append(contentsOf: right.entries)
-      return entries.count > Self.maximumEntries ? splitLeaf() : nil
+      leaf.append(right.leaf)
+      return leaf.count > Self.maximumEntries ? splitLeaf() : nil
     }
     children.append(contentsOf: right.children)
     return children.count > Self.maximumChildren ? splitInner() : nil

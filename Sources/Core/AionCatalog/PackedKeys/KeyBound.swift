@@ -1,0 +1,36 @@
+import AionModel
+
+/// A key in an inner node of a `KeyTree`.
+///
+/// The bytes of a key are on the heap, so each comparison of a search would miss the cache. A bound
+/// has the database and the first 28 bytes in the node itself, as big-endian numbers. The key is
+/// read only if those are equal.
+package struct KeyBound: Comparable, Sendable {
+  private let start: (UInt64, UInt64, UInt64, UInt64)
+  let key: MetadataKey
+
+  init(_ key: MetadataKey) {
+    self.key = key
+    start = key.bytes.withUnsafeBytes { bytes in
+      // A key that ends earlier is filled up with zeros, which sort first.
+      func word(_ offset: Int) -> UInt64 {
+        if offset + 8 <= bytes.count {
+          return UInt64(bigEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
+        }
+        var word: UInt64 = 0
+        for place in min(offset, bytes.count)..<bytes.count {
+          word |= UInt64(bytes[place]) &<< UInt64(truncatingIfNeeded: 56 - 8 * (place - offset))
+        }
+        return word
+      }
+      return (UInt64(key.database.rawValue) << 32 | word(0) >> 32, word(4), word(12), word(20))
+    }
+  }
+
+  package static func == (left: Self, right: Self) -> Bool { left.key == right.key }
+
+  @inline(__always)
+  package static func < (left: Self, right: Self) -> Bool {
+    left.start == right.start ? left.key < right.key : left.start < right.start
+  }
+}
