@@ -62,6 +62,7 @@ package enum PageSource: Sendable {
   package func collect<Element>(
     _ listing: RangeListing<Element>
   ) async throws(ClusterError) -> [Element] {
+    if case .state(let state) = self { return try listing.collect(from: state) }
     for _ in 1..<Self.attempts {
       do throws(ClusterError) { return try await collectOnce(listing) } catch {
         guard case Refusals.listingChanged = error else { throw error }

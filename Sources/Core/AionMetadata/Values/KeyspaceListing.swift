@@ -18,13 +18,19 @@ struct KeyspaceListing<Space: KeyspaceProtocol>: AsyncSequence, AsyncIteratorPro
   mutating func next(
     isolation actor: isolated (any Actor)?
   ) async throws(ClusterError) -> Space.Entry? {
-    if pages == nil {
-      pages = try await PrefixPages(under: keyspace._untyped.storedPrefix, on: plane)
-    }
     while true {
-      if entries.isEmpty, let page = try await pages?.next() { entries = page[...] }
+      if entries.isEmpty { try await fetch(isolation: actor) }
       guard let stored = entries.popFirst() else { return nil }
       if let entry = try keyspace.entry(key: stored.key, value: stored.value) { return entry }
     }
+  }
+
+  // Never inlined: the caller would copy the source of the pages for each entry.
+  @inline(never)
+  private mutating func fetch(isolation _: isolated (any Actor)?) async throws(ClusterError) {
+    if pages == nil {
+      pages = try await PrefixPages(under: keyspace._untyped.storedPrefix, on: plane)
+    }
+    if let page = try await pages?.next() { entries = page[...] }
   }
 }

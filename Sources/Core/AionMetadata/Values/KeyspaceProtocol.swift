@@ -57,7 +57,7 @@ extension KeyspaceProtocol {
   /// Nil if it is skipped.
   func key(stored key: [UInt8]) throws(ClusterError) -> Key? {
     let keyspace = _untyped
-    let text = String(validating: key.dropFirst(keyspace.prefix.utf8.count), as: UTF8.self)
+    let text = String(key: key, from: keyspace.prefix.utf8.count)
     if let own = text.flatMap(_key(from:)) { return own }
     let words = MetadataKey(database: keyspace.database, bytes: key).words
     let flaw = text == nil ? "no UTF-8; read it as bytes" : "no \(Key.self) in its stored form"
@@ -86,7 +86,14 @@ extension KeyspaceProtocol {
     let query = RangeQuery(
       range(after: after, before: before), isReversed: reversed, limit: try checked(limit),
       omitsValues: true)
-    return RangeListing(of: query) { stored throws(ClusterError) in try key(stored: stored.key) }
+    let listing = RangeListing(of: query) { stored throws(ClusterError) in
+      try key(stored: stored.key)
+    }
+    guard Self.self == Keyspace<Value>.self else { return listing }
+    // Generic code takes several times as long for each key.
+    return listing.trying { [start = _untyped.prefix.utf8.count] entries in
+      String.keys(of: entries, from: start).flatMap { $0 as? [Key] }
+    }
   }
 
   /// Without bounds it is the deletion of a prefix, which needs no more than feature level 6.
@@ -133,6 +140,23 @@ extension KeyspaceProtocol where Value == Int {
     return .addToMetadata(
       key.bytes, amount: amount, in: key.database, atLeast: least, atMost: most,
       expiry: try KeyExpiry(after: ttl))
+  }
+}
+
+extension String {
+  /// A stored key without its prefix; nil if that is no UTF-8.
+  fileprivate init?(key: [UInt8], from start: Int) {
+    let text = key.withUnsafeBufferPointer { key in
+      String(validating: UnsafeBufferPointer(rebasing: key.dropFirst(start)), as: UTF8.self)
+    }
+    guard let text else { return nil }
+    self = text
+  }
+
+  /// Nil if one of them is no UTF-8.
+  fileprivate static func keys(of entries: [MetadataEntry], from start: Int) -> [String]? {
+    let keys = entries.compactMap { String(key: $0.key, from: start) }
+    return keys.count == entries.count ? keys : nil
   }
 }
 
