@@ -35,7 +35,7 @@ struct AionBench: AsyncParsableCommand {
       AgentsBenchmark.self, HostsBenchmark.self, HTTPBenchmark.self, CatalogBenchmark.self,
       ClusterBenchmark.self, CommitBenchmark.self, CountersBenchmark.self, StoreBenchmark.self,
       FollowerBenchmark.self, HoldsBenchmark.self, HotPathRun.self, InstructionsBenchmark.self,
-      KeysBenchmark.self, PeerRun.self,
+      CallsBenchmark.self, KeysBenchmark.self, OpeningRun.self, PeerRun.self,
       PeersBenchmark.self, PlacementBenchmark.self, QueriesBenchmark.self, RaftBenchmark.self,
       RecoverBenchmark.self, SnapshotBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
       TransactionsBenchmark.self, UndoBenchmark.self, WatchBenchmark.self,

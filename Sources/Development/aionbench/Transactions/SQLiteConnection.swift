@@ -21,23 +21,54 @@ final class SQLiteConnection {
   /// - Returns: The first value of the first row.
   @discardableResult
   func run(_ text: String, _ values: [UInt8]...) throws -> [UInt8] {
+    let statement = statement(text, with: values)
+    defer { sqlite3_reset(statement) }
+    return try step(statement, of: text) ? Array(Row(statement: statement)[0]) : []
+  }
+
+  func forEachRow(
+    of text: String, _ values: [UInt8]..., limit: Int = .max, _ body: (Row) throws -> Void
+  ) throws {
+    let statement = statement(text, with: values)
+    defer { sqlite3_reset(statement) }
+    for _ in 0..<limit {
+      guard try step(statement, of: text) else { return }
+      try body(Row(statement: statement))
+    }
+  }
+
+  private func statement(_ text: String, with values: [[UInt8]]) -> OpaquePointer? {
     var statement = statements[text]
     if statement == nil {
       sqlite3_prepare_v2(database, text, -1, &statement, nil)
       statements[text] = statement
     }
-    defer { sqlite3_reset(statement) }
     let transient = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
     for (place, value) in values.enumerated() {
       sqlite3_bind_blob(statement, Int32(place + 1), value, Int32(value.count), transient)
     }
+    return statement
+  }
+
+  /// - Returns: Whether there is a row.
+  private func step(_ statement: OpaquePointer?, of text: String) throws -> Bool {
     switch sqlite3_step(statement) {
-    case SQLITE_DONE: return []
-    case SQLITE_ROW:
-      let start = sqlite3_column_blob(statement, 0)
-      return Array(
-        UnsafeRawBufferPointer(start: start, count: Int(sqlite3_column_bytes(statement, 0))))
+    case SQLITE_DONE: return false
+    case SQLITE_ROW: return true
     default: throw BenchmarkFailure("\(text): \(String(cString: sqlite3_errmsg(database)))")
+    }
+  }
+}
+
+extension SQLiteConnection {
+  /// The current row of a statement. SQLite owns its bytes, which are valid until the next step.
+  struct Row {
+    fileprivate let statement: OpaquePointer?
+
+    subscript(column: Int32) -> UnsafeRawBufferPointer {
+      let start = sqlite3_column_blob(statement, column)
+      return UnsafeRawBufferPointer(
+        start: start, count: Int(sqlite3_column_bytes(statement, column)))
     }
   }
 }
