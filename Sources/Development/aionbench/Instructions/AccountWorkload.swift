@@ -23,7 +23,18 @@ struct AccountWorkload {
 
   func transfer(_ count: Int, by tasks: Int) async throws {
     try await share(count, among: tasks) {
-      try await bank.transfer(from: Self.name($0), to: Self.name($0 + tasks))
+      try await transfer(from: Self.name($0), to: Self.name($0 + tasks))
+    }
+  }
+
+  /// The baseline counts two single gets, where `PlaneBank` gets both keys at once.
+  private func transfer(from source: String, to target: String) async throws {
+    try await bank.plane.atomically { edit in
+      guard let first = try await edit.get(source, from: Account.all),
+        let second = try await edit.get(target, from: Account.all)
+      else { throw BenchmarkFailure("an account is missing") }
+      try edit.put(first.adding(-1), at: source, in: Account.all)
+      try edit.put(second.adding(1), at: target, in: Account.all)
     }
   }
 

@@ -43,9 +43,10 @@ struct PlaneBank<Plane: CommandProposer>: Bank {
 
   func transfer(from source: String, to target: String) async throws {
     try await plane.atomically { edit in
-      guard let first = try await edit.get(source, from: Account.all),
-        let second = try await edit.get(target, from: Account.all)
-      else { throw BenchmarkFailure("an account is missing") }
+      let accounts = try await edit.get([source, target], from: Account.all)
+      guard let first = accounts[0], let second = accounts[1] else {
+        throw BenchmarkFailure("an account is missing")
+      }
       try edit.put(first.adding(-1), at: source, in: Account.all)
       try edit.put(second.adding(1), at: target, in: Account.all)
     }

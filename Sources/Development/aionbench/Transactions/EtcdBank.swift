@@ -13,9 +13,8 @@ struct EtcdBank: Bank {
   func transfer(from source: String, to target: String) async throws {
     try await client.run { etcd in
       while true {
-        // As in our client, only the first read is linearizable.
-        let first = try etcd.get(Self.key(source))
-        let second = try etcd.get(Self.key(target), isLocal: true)
+        let entries = try etcd.get(all: [Self.key(source), Self.key(target)])
+        let (first, second) = (entries[0], entries[1])
         let debited = try Account.named(source, json: first.value).adding(-1)
         let credited = try Account.named(target, json: second.value).adding(1)
         if try etcd.swap([(first, debited.json()), (second, credited.json())]) { return }

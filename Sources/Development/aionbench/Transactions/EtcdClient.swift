@@ -47,15 +47,31 @@ extension GRPCConnection {
     _ = try call("/etcdserverpb.KV/Put", request.take())
   }
 
-  /// - Parameter isLocal: Whether the read need not be linearizable.
-  mutating func get(_ key: [UInt8], isLocal: Bool = false) throws -> EtcdEntry {
+  mutating func get(_ key: [UInt8]) throws -> EtcdEntry {
     var request = WireWriter()
     request.bytes(1, key)
-    request.bool(7, isLocal)
     let answer = try call("/etcdserverpb.KV/Range", request.take())
     return try WireReader.reading(answer) { reader throws(WireError) in
       try EtcdEntry(in: MessageFields(reader))
     }
+  }
+
+  /// Reads the keys in one linearizable `Txn`.
+  ///
+  /// - Returns: An entry for each key, in their order.
+  mutating func get(all keys: [[UInt8]]) throws -> [EtcdEntry] {
+    var request = WireWriter()
+    for key in keys {
+      request.message(2) { operation in operation.message(1) { $0.bytes(1, key) } }
+    }
+    let answer = try call("/etcdserverpb.KV/Txn", request.take())
+    let entries = try WireReader.reading(answer) { reader throws(WireError) in
+      try MessageFields(reader).messages(3).map { response throws(WireError) in
+        try EtcdEntry(in: MessageFields(response).required(1))
+      }
+    }
+    guard entries.map(\.key) == keys else { throw BenchmarkFailure("etcd has read other keys") }
+    return entries
   }
 
   /// Writes all the values, unless one of the entries has changed since it was read.

@@ -13,7 +13,8 @@ struct TransactionsBenchmark: AsyncParsableCommand {
     discussion: """
       A transfer reads two random accounts as JSON, and writes both durably. The stores take turns \
       in each round. Afterwards the accounts must show every transfer once. SQLite has WAL and \
-      synchronous=FULL. Each client of a group has its own connection to the leader.
+      synchronous=FULL. Each client of a group has its own connection to the leader. It reads \
+      both accounts in one request: our get of many keys, or a Txn of etcd.
       """)
 
   enum Part: String, CaseIterable, ExpressibleByArgument { case embedded, counter, group }
