@@ -11,6 +11,8 @@ package struct Reply: Sendable {
   var body: ReplyBody
   /// Its part of the budget for answers, if it has taken one.
   var share: BudgetShare?
+  /// Sends what follows the body, if the answer is a stream.
+  var rest: ReplyStream.Rest?
 
   /// The console shows names that clients have chosen. Should one escape its quoting, the browser
   /// still runs no inline script, and sends nothing elsewhere.

@@ -8,6 +8,7 @@ final class ConnectionTable {
   let tasks: RequestTasks
   let meters: WebMeters
   let pacer = ChunkPacer()
+  let streamPacer = StreamPacer()
   /// The value of the header `Date`, as of the last review.
   private(set) var date = WallTime.now.httpDate
 
@@ -47,6 +48,10 @@ final class ConnectionTable {
     let now = NIODeadline.now()
     date = WallTime.now.httpDate
     for connection in connections.values {
+      // The reader of a stream has as long for each part as others have for their answers.
+      if let part = connection.pendingPart, now - part.start >= TimeAmount(APILimits.silence) {
+        evict(connection)
+      }
       let isStalled = now - connection.lastProgress >= Self.stall
       switch connection.phase {
       // Here the server is taking the time, so the client's limits do not run.
@@ -70,6 +75,7 @@ final class ConnectionTable {
   func abortAll() {
     for connection in connections.values { connection.abort() }
     pacer.removeAll()
+    streamPacer.removeAll()
   }
 
   /// Refusing new connections instead would let idle clients lock out the hosts, which would then

@@ -16,6 +16,7 @@ final class WebConnection: ChannelDuplexHandler {
     /// Until the head of a request is complete.
     case idle
     case receiving(Reception)
+    /// Also for as long as the answer is a stream.
     case working(Task<Void, Never>, Latch<Interruption>)
     case sending
     /// The last answer is sent, and the client may still be sending. Closing now would reset the
@@ -33,6 +34,8 @@ final class WebConnection: ChannelDuplexHandler {
   private(set) var phaseStart = NIODeadline.now()
   /// When the client has last sent a part of a body, or taken a part of an answer.
   private(set) var lastProgress = NIODeadline.now()
+  /// The part of a stream that the socket has yet to take, and the task that waits for that.
+  private(set) var pendingPart: (start: NIODeadline, task: CheckedContinuation<Bool, Never>)?
 
   private let decoder: RequestDecoder
   private let table: ConnectionTable
@@ -81,6 +84,7 @@ final class WebConnection: ChannelDuplexHandler {
   private func end() {
     if case .working(let task, _) = phase { task.cancel() }
     phase = .closed
+    pendingPart.take()?.task.resume(returning: false)
     share.take()?.release()
     decoder.discardRest()
     context = nil
@@ -200,10 +204,14 @@ extension WebConnection {
     if hasInputEnded { interruption.open(.clientLeft) }
     let body = exchange(&body, with: [])
     let connection = NIOLoopBound(self, eventLoop: loop)
+    let wantsBody = request?.method != .HEAD
     let task = table.tasks.begin(on: loop, isBrief: true) {
       let reply = await work(body, interruption)
       upload?.release()
-      loop.execute { connection.value.send(reply) }
+      guard wantsBody, let rest = reply.rest else {
+        return loop.execute { connection.value.send(reply) }
+      }
+      await ReplyStream(connection: connection, loop: loop).run(reply, then: rest)
     }
     phase = .working(task, interruption)
   }
@@ -236,19 +244,7 @@ extension WebConnection {
     table.meters.countAnswer(status: reply.status)
     phase = .sending
     share = reply.share
-    if reply.body.count > MemoryBudget.smallLength {
-      let long = reply.body.longParts
-      let own =
-        long.reduce(reply.body.count) { $0 - $1.count }
-        + min(reply.body.count, MemoryBudget.chunkLength)
-      share = share ?? BudgetShare()
-      share?.hold(own, shared: long) { [channel = context.channel, meters = table.meters] in
-        meters.evictions.add()
-        channel.abort()
-      }
-    } else {
-      share?.release()
-    }
+    hold(reply.body, for: context.channel)
     context.write(wrapOutboundOut(.head(head)), promise: nil)
     write(request?.method == .HEAD ? ReplyBody([]) : reply.body, from: 0) { [self] in
       share.take()?.release()
@@ -258,20 +254,76 @@ extension WebConnection {
     }
   }
 
-  private func write(_ body: ReplyBody, from offset: Int, then done: @escaping () -> Void) {
+  /// Counts the bytes against the budget for answers, which may close a slow reader's channel.
+  private func hold(_ body: ReplyBody, for channel: any Channel) {
+    guard body.count > MemoryBudget.smallLength else {
+      share?.release()
+      return
+    }
+    let long = body.longParts
+    let own = long.reduce(body.count) { $0 - $1.count } + min(body.count, MemoryBudget.chunkLength)
+    share = share ?? BudgetShare()
+    share?.hold(own, shared: long) { [meters = table.meters] in
+      meters.evictions.add()
+      channel.abort()
+    }
+  }
+
+  private func write(
+    _ body: ReplyBody, from offset: Int, endsAnswer: Bool = true, then done: @escaping () -> Void
+  ) {
     guard let context else { return }
     let chunk = body.chunk(at: offset)
     let end = offset + chunk.readableBytes
     let written = context.write(wrapOutboundOut(.body(.byteBuffer(chunk))))
-    if end == body.count { context.write(wrapOutboundOut(.end(nil)), promise: nil) }
+    if endsAnswer, end == body.count { context.write(wrapOutboundOut(.end(nil)), promise: nil) }
     context.flush()
     written.assumeIsolated().whenComplete { [self] outcome in
       guard case .success = outcome, let loop = self.context?.eventLoop else { return abort() }
       lastProgress = .now()
       guard end < body.count else { return done() }
       share?.noteProgress()
-      table.pacer.add(on: loop) { self.write(body, from: end, then: done) }
+      table.pacer.add(on: loop) { self.write(body, from: end, endsAnswer: endsAnswer, then: done) }
     }
+  }
+}
+
+// MARK: - Streams
+
+extension WebConnection {
+  /// Writes the head. The first part flushes it.
+  func beginStream(of reply: Reply) {
+    guard let context else { return }
+    // HTTP/1.0 has no chunks, and some proxies speak it. The encoder heeds the version.
+    let version: HTTPVersion = request.take()?.version == .http1_0 ? .http1_0 : .http1_1
+    var head = HTTPResponseHead(
+      version: version, status: .init(statusCode: reply.status), headers: reply.headers)
+    head.headers.add(name: "date", value: table.date)
+    head.headers.add(name: "connection", value: "close")
+    decoder.discardRest()
+    table.meters.countAnswer(status: reply.status)
+    share = reply.share
+    context.write(wrapOutboundOut(.head(head)), promise: nil)
+  }
+
+  /// - Parameter task: Gets true once the socket has taken the part, and false if it never will.
+  func send(part: ReplyBody, resuming task: CheckedContinuation<Bool, Never>) {
+    guard let context else { return task.resume(returning: false) }
+    pendingPart = (.now(), task)
+    hold(part, for: context.channel)
+    table.streamPacer.add(on: context.eventLoop) { [self] in
+      write(part, from: 0, endsAnswer: false) { [self] in
+        share?.release()
+        pendingPart.take()?.task.resume(returning: true)
+      }
+    }
+  }
+
+  func endStream() {
+    guard let context else { return }
+    phase = .sending
+    let written = context.writeAndFlush(wrapOutboundOut(.end(nil)))
+    written.assumeIsolated().whenComplete { [self] _ in abort() }
   }
 }
 
