@@ -92,6 +92,7 @@ struct APITests {
     ("GET /v1/metadata?prefix=a/&after=a/b", nil, "{'items':[{'database':'0','key':'a/c'"),
     ("DELETE /v1/metadata/b", nil, "'hasChanges':true"),
     ("GET /v1/metadata-changes?from=1&prefix=b", nil, "'edits':[{'key':'b'}]"),
+    ("GET /v1/metadata-events?from=1&prefix=b&follow=false", nil, "{'key':'b','isDeleted':true}"),
     ("GET /v1/changes?from=1", nil, "'author':'admin, from 127.0.0.1','cause':'a tour'"),
     ("POST /v1/tables", "{'database':'2','name':'u','shardCount':1}", ""),
     ("PUT /v1/tables/2/16385/definition", "{'definition':'x','expecting':'INDEX'}", ""),

@@ -129,7 +129,7 @@ struct KeyRoleTests {
       "listMetadata", "listMetadataKeys", "getMetadata", "countMetadata", "listMetadataChanges",
       "putMetadata", "deleteMetadata", "deleteMetadataPrefix", "checkMetadata",
       "checkMetadataPrefix", "checkMetadataRange", "applyBatch", "getStatus", "addToMetadata",
-      "renewMetadata", "deleteMetadataRange", "reserveNumbers", "getManyMetadata",
+      "renewMetadata", "deleteMetadataRange", "reserveNumbers", "getManyMetadata", "watchMetadata",
     ]
     try await withBilling { servers, _ in
       let web = try WebClient(servers[0]).with("Authorization", "Bearer bill")
@@ -152,6 +152,7 @@ struct KeyRoleTests {
       ("GET /v1/metadata?prefix=P", nil), ("GET /v1/metadata-keys?prefix=P", nil),
       ("GET /v1/metadata-count?prefix=P", nil),
       ("GET /v1/metadata-changes?prefix=P&from=1&wait=0", nil),
+      ("GET /v1/metadata-events?prefix=P&from=1&follow=false", nil),
       ("POST /v1/metadata-checks", "{'key':'Pb','expecting':'0'}"),
       ("POST /v1/metadata-range-checks", "{'prefix':'P','count':1}"),
       ("POST /v1/batch", "{'commands':[{'kind':'deleteMetadata','key':'Pb'}]}"),

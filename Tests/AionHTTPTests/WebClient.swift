@@ -15,6 +15,16 @@ struct WebClient {
     var description: String { "\(raw.status) \(raw.text)" }
     var json: Any? { try? JSONSerialization.jsonObject(with: Data(raw.text.utf8)) }
 
+    /// The fields of each block of server-sent events.
+    var events: [[String: String]] {
+      raw.text.components(separatedBy: "\n\n").dropLast().map { block in
+        block.split(separator: "\n").reduce(into: [:]) { fields, line in
+          let name = line.prefix { $0 != ":" }
+          fields[String(name)] = String(line.dropFirst(name.count + 2))
+        }
+      }
+    }
+
     /// The value at a path such as `items.0.name`, as text.
     subscript(path: String) -> String? {
       path.split(separator: ".").reduce(json) { value, step in
@@ -100,7 +110,14 @@ struct OpenAPIFile {
       answer.status == 200 ? responses?["200"] : ["$ref": "#/components/responses/Problem"])
     let content = (response["content"] as? [String: Object])?[
       answer.raw.headers["content-type"] ?? ""]
-    return faults(of: answer.json as Any, by: content?["schema"], at: "the answer")
+    guard answer.raw.headers["content-type"] == "text/event-stream" else {
+      return faults(of: answer.json as Any, by: content?["schema"], at: "the answer")
+    }
+    let changes = answer.events.filter { $0["event"] == nil }.compactMap { $0["data"] }
+    return changes.flatMap { change in
+      let json = try? JSONSerialization.jsonObject(with: Data(change.utf8))
+      return faults(of: json as Any, by: content?["schema"], at: "an event")
+    }
   }
 
   func resolved(_ value: Any?) -> Object {

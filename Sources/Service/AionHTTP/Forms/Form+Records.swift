@@ -162,6 +162,18 @@ extension Form<MetadataChange> {
     Property("index", .id) { $0.index }
     Property("edits", .list(of: edit), "They have taken effect together.") { $0.edits }
   }
+
+  private static let eventEdit = Form<MetadataChange.Edit>.shape("MetadataEventEdit") {
+    Property("key", .bytes) { $0.key }
+    Property(maybe: "text", .text, "The new value.") { $0.value?.plainText }
+    Property(maybe: "base64", .base64, "The new value, if it is no text.") { $0.value?.unlessText }
+    Property(maybe: "isDeleted", .flag, "In place of a value.") { $0.value == nil ? true : nil }
+  }
+
+  static let metadataEvent = shape("MetadataEvent") {
+    Property("index", .id) { $0.index }
+    Property("edits", .list(of: eventEdit), "They have taken effect together.") { $0.edits }
+  }
 }
 
 extension Form<Found<TxnRecord>> {

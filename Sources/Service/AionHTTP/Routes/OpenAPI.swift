@@ -61,6 +61,7 @@ struct OpenAPI {
         "Idempotency-Key",
         "A request that is repeated with this key applies once, and has the same answer.")
     ),
+    ("LastEvent", header("Last-Event-ID", "The last id of a broken stream. It replaces from.")),
   ]
 
   private var schemas: [String: JSONValue] = [:]
@@ -92,13 +93,16 @@ struct OpenAPI {
         "description": $0.help.map { .text($0) }, "schema": $0.schema,
       ])
     }
-    let headers = ["Cluster"] + (route.takesIdempotencyKey ? ["Key"] : [])
+    let headers =
+      ["Cluster"] + (route.takesIdempotencyKey ? ["Key"] : [])
+      + (route.isStream ? ["LastEvent"] : [])
     let body = JSONValue(fields: [
       "required": .flag(true),
       "content": content("application/json", Declared.schema(of: inBody, isClosed: true)),
     ])
     let done = JSONValue(fields: [
-      "description": .text("Done."), "content": content("application/json", route.answer),
+      "description": .text(route.isStream ? "The schema is that of an event's data." : "Done."),
+      "content": content(route.isStream ? EventStream.type : "application/json", route.answer),
     ])
     return JSONValue(fields: [
       "operationId": .text(route.name), "summary": .text(route.summary),

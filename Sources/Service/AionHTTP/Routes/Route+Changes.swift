@@ -45,6 +45,19 @@ extension Route {
     let interest = Interest.entries(prefix: prefix, try fields.database())
     return { try await ChangePoll(interest, from: start, in: $0).reply(waiting: wait) }
   }.openToKeys(checking: checkRange)
+
+  static let metadataEvents = Route(
+    .GET, "/metadata-events", "watchMetadata",
+    "The changed keys under a prefix, as server-sent events. After the event gap, list again.",
+    schema: Form.metadataEvent.schema
+  ) { fields in
+    let start: LogIndex? = try fields.take(
+      "from", .id, "The index of a list plus one; by default the next change.")
+    let follows = try fields.take("follow", .flag, "false: end after the changes so far.") ?? true
+    let prefix = try fields.take("prefix", .bytes) ?? []
+    let interest = Interest.entries(prefix: prefix, try fields.database())
+    return { try await EventStream.reply(to: $0, about: interest, from: start, follows: follows) }
+  }.openToKeys(checking: checkRange)
 }
 
 extension Fields {

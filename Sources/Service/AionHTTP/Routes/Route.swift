@@ -24,7 +24,8 @@ struct Route: Sendable {
   private let pieces: [String]
 
   static let all: [Route] =
-    reads + copies + Write.all.map(\.route) + [batch, host, reserveStop, changes, metadataChanges]
+    reads + copies + Write.all.map(\.route) + [batch, host, reserveStop]
+    + [changes, metadataChanges, metadataEvents]
 
   init<Answer>(
     _ method: HTTPMethod, _ path: String, _ name: String, _ summary: String,
@@ -60,6 +61,7 @@ struct Route: Sendable {
     if name == Self.host.name { return globalConcurrentExecutor }
     // One change can end thousands of polls. `ChangePoll` moves only long pages elsewhere.
     if length == 0, name == Self.changes.name || name == Self.metadataChanges.name { return nil }
+    if length == 0, isStream { return nil }
     // Nor does one key wait behind lists. Its route moves only long values elsewhere.
     if length == 0, name == "getMetadata" { return nil }
     return method == .GET || length > APILimits.briefBody ? BulkExecutor.shared : nil
@@ -75,6 +77,9 @@ struct Route: Sendable {
   var isOpenToNodes: Bool {
     [Self.host.name, Self.reserveStop.name, "setNodeAttributes"].contains(name)
   }
+
+  /// Whether it answers with server-sent events. `answer` then describes the data of one.
+  var isStream: Bool { name == Self.metadataEvents.name }
 
   /// Whether the OpenAPI file has its values in a body. The other routes heed a body, too.
   var hasBody: Bool { method == .POST || method == .PUT }

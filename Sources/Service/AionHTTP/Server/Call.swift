@@ -9,10 +9,14 @@ struct Call: Sendable {
   let login: Login
   let waiting: WaitingRoom
   let roleWrites: WriteQueue
+  /// The server-sent events of the latest changes, which all streams of a prefix share.
+  let events: SharedEncodings
   let interruption: Latch<Interruption>
   let share: BudgetShare
   /// The idempotency key, and a hash of the request.
   var once: (key: [UInt8], fingerprint: UInt64)?
+  /// The header `Last-Event-ID`.
+  var lastEventID: String?
 
   /// Asks again while the group has no leader, so that an election delays a read and does not fail
   /// it. A local read waits only briefly, because another member may have the index already.

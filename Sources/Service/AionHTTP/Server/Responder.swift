@@ -14,6 +14,7 @@ final class Responder: Sendable {
   /// By the name of the route.
   let latencies = Mutex<[String: LatencyCounts]>([:])
   private let roleWrites = WriteQueue()
+  private let events = SharedEncodings()
   private let hosts: Set<String>
   private let loginFailed: @Sendable (String, String) -> Void
   /// With the id of its cluster, as every answer has it.
@@ -79,7 +80,7 @@ final class Responder: Sendable {
         let client = try login.client()
         let call = Call(
           source: source, client: client, login: login, waiting: waiting,
-          roleWrites: roleWrites,
+          roleWrites: roleWrites, events: events,
           interruption: interruption, share: BudgetShare(for: client.credential))
         let isRead = head.method == .GET || head.method == .HEAD
         var reply = try await call.inTurn(length: { isRead ? $0.body.count : 0 }) { () -> Reply in
@@ -136,6 +137,7 @@ final class Responder: Sendable {
       try fields.finish()
       if let unread { try route.keyCheck?(unread.fields, unread.rights) }
       var call = call
+      call.lastEventID = head[header: "last-event-id"]
       // The hash tells a repeated request from another one that uses the same key by mistake.
       if let header = head[header: "idempotency-key"] {
         call.once = (
