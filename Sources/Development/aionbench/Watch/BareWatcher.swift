@@ -39,7 +39,9 @@ final class BareWatcher {
     switch door {
     case .aion: try beginOwn(from: start)
     case .etcd: try beginGRPC()
-    case .aionWeb: try poll(from: "\(start)")
+    case .aionWeb:
+      try send(HTTPConnection.request("GET", "/v1/metadata-events?prefix=\(prefix)&from=\(start)"))
+      try read(through: "\nid: ")
     case .etcdWeb:
       let body = #"{"create_request":{"key":"\#(prefix.base64)","range_end":"\#(end.base64)"}}"#
       try send(HTTPConnection.request("POST", "/v3/watch", body: body))
@@ -52,9 +54,6 @@ final class BareWatcher {
   /// Waits until this value has arrived, and goes on watching.
   func receive(_ value: String) throws {
     try read(through: door == .etcdWeb ? value.base64 : value)
-    guard door == .aionWeb else { return }
-    try read(through: #""next":""#)
-    try poll(from: read(through: "\""))
   }
 
   /// `aiond` closes a connection that is silent for long. This client sees no pings.
@@ -64,11 +63,6 @@ final class BareWatcher {
 
   /// The first key behind the prefix, which ends with a slash.
   private var end: String { prefix.dropLast() + "0" }
-
-  private func poll(from index: String) throws {
-    let target = "/v1/metadata-changes?prefix=\(prefix)&from=\(index)&wait=60"
-    try send(HTTPConnection.request("GET", target))
-  }
 
   private func beginOwn(from start: LogIndex) throws {
     let hello = Hello(
@@ -109,13 +103,10 @@ final class BareWatcher {
     }
   }
 
-  /// - Returns: The text before the mark.
-  @discardableResult
-  private func read(through mark: String) throws -> String {
+  private func read(through mark: String) throws {
     while true {
       if let found = unread.firstRange(of: mark.utf8) {
-        defer { unread.removeFirst(found.upperBound) }
-        return String(decoding: unread[..<found.lowerBound], as: UTF8.self)
+        return unread.removeFirst(found.upperBound)
       }
       try fill()
     }
