@@ -64,7 +64,7 @@ extension CommandBatch {
       case 4:
         var nested = try reader.message(field)
         stamp = try SessionStamp(from: &nested)
-      case 5: origin = ChangeOrigin(encoded: try reader.bytes(field))
+      case 5: origin = try names.readOrigin(field, from: &reader)
       case 6: acceptsLoss = try reader.bool(field)
       default: try reader.skip(field)
       }

@@ -33,10 +33,9 @@ public struct CommandBatch: Hashable, Sendable {
   public init(_ command: Command) { self.init([command]) }
 
   /// The same batch, with that origin's author and cause where it has none.
-  package func completing(origin other: ChangeOrigin) -> CommandBatch {
-    var completed = self
-    completed.origin = origin?.completed(by: other) ?? other
-    return completed
+  package consuming func completing(origin other: ChangeOrigin?) -> CommandBatch {
+    if origin == nil { origin = other } else if let other { origin = origin?.completed(by: other) }
+    return self
   }
 
   /// The highest feature levels that any of the commands needs.

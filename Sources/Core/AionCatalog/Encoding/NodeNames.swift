@@ -21,6 +21,9 @@ package struct NodeNames: Sendable {
   /// The number of names to decode before the first one is stored.
   private var unstored: Int
 
+  /// Most entries of a log have the origin of the one before.
+  private var lastOrigin: ChangeOrigin?
+
   /// The maximum number of names that are stored. Others are decoded each time.
   private static let limit = 65_536
 
@@ -50,6 +53,16 @@ package struct NodeNames: Sendable {
     let text = try reader.string(field)
     guard let id = try? NodeID(text) else { throw reader.outOfRange(field) }
     return (id, keep(id))
+  }
+
+  mutating func readOrigin(
+    _ field: WireReader.Field, from reader: inout WireReader
+  ) throws(WireError) -> ChangeOrigin? {
+    let bytes = try reader.borrowedBytes(field)
+    if lastOrigin?.encoded.withUnsafeBytes({ compareBytes($0, bytes) }) != 0 {
+      lastOrigin = ChangeOrigin(encoded: [UInt8](bytes))
+    }
+    return lastOrigin
   }
 
   /// The slot that holds the name, or the empty slot for it.

@@ -162,10 +162,10 @@ extension ReplicatedControlPlane {
       // The batches of clients and of planners come with their origins.
       let program = batch.origin == nil ? ChangeOrigin.ofThisProgram : nil
       guard let fenced = try fence(batch) else {
-        return try await proposeAsItIs(program.map(batch.completing) ?? batch)
+        return try await proposeAsItIs(batch.completing(origin: program))
       }
       return try await fenced.propose { own throws(ClusterError) in
-        try await proposeAsItIs(program.map(own.completing) ?? own)
+        try await proposeAsItIs(own.completing(origin: program))
       }
     } catch {
       throw error.withAdviceOnRoom

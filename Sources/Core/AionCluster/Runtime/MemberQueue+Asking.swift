@@ -30,7 +30,7 @@ extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberReque
     _ batch: CommandBatch, by origin: ChangeOrigin?
   ) throws(ClusterError) -> (Waiter<Applied>, [UInt8]) {
     if Task.isCancelled { throw .cancelled }
-    let submission = Submission(origin.map(batch.completing) ?? batch)
+    let submission = Submission(batch.completing(origin: origin))
     let caller = Waiter<Applied>()
     try propose(submission, from: caller)
     return (caller, submission.encoded)
