@@ -78,7 +78,11 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   var storedPrefix: MetadataKey { stored("") }
 
   package func stored(_ key: String) -> MetadataKey {
-    MetadataKey(database: database, bytes: Array((prefix + key).utf8))
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(prefix.utf8.count + key.utf8.count)
+    bytes += prefix.utf8
+    bytes += key.utf8
+    return MetadataKey(database: database, bytes: bytes)
   }
 
   /// Throws the error, unless this keyspace skips invalid entries.
