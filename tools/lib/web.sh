@@ -34,7 +34,7 @@ check_schema() {
   # changes would wait. One worker: the parser of Python 3.11 can fail when threads share it.
   (cd "$folder" && schemathesis run "http://${port#api=}/v1/openapi.json" --seed 1 --max-examples 25 \
     --exclude-checks positive_data_acceptance --exclude-operation-id listChanges \
-    --exclude-operation-id listMetadataChanges \
+    --exclude-operation-id listMetadataChanges --exclude-operation-id watchMetadata \
     --header "Aion-Cluster: $(grep -om1 'cluster=[0-9a-f]*' log | cut -d= -f2)" \
     --suppress-health-check all --no-color "$@")
 }
