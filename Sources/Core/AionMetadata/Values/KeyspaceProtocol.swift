@@ -92,7 +92,8 @@ extension KeyspaceProtocol {
     guard Self.self == Keyspace<Value>.self else { return listing }
     // Generic code takes several times as long for each key.
     return listing.trying { [start = _untyped.prefix.utf8.count] entries in
-      String.keys(of: entries, from: start).flatMap { $0 as? [Key] }
+      // A cast of the array as such would convert each element.
+      String.keys(of: entries, from: start).flatMap { ($0 as Any) as? [Key] }
     }
   }
 
@@ -146,11 +147,13 @@ extension KeyspaceProtocol where Value == Int {
 extension String {
   /// A stored key without its prefix; nil if that is no UTF-8.
   fileprivate init?(key: [UInt8], from start: Int) {
-    let text = key.withUnsafeBufferPointer { key in
-      String(validating: UnsafeBufferPointer(rebasing: key.dropFirst(start)), as: UTF8.self)
+    let rest = key.dropFirst(start)
+    // To validate takes three times as long, and ASCII needs none.
+    if rest.allSatisfy({ $0 < 0x80 }) {
+      self.init(decoding: rest, as: UTF8.self)
+    } else {
+      self.init(validating: rest, as: UTF8.self)
     }
-    guard let text else { return nil }
-    self = text
   }
 
   /// Nil if one of them is no UTF-8.
