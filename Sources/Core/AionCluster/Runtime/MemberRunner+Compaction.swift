@@ -70,13 +70,15 @@ extension MemberRunner {
   }
 
   private mutating func beginErasure() {
-    do throws(LogFault) {
-      let point = try member.markErasurePoint()
-      compaction?.erasure = Compaction.Erasure(point: point)
-      compaction?.index = point.last
-    } catch {
-      endCompaction(.failure(ClusterError(error, at: path)))
+    let point: ErasurePoint
+    do throws(LogFault) { point = try member.markErasurePoint() } catch {
+      return endCompaction(.failure(ClusterError(error, at: path)))
     }
+    // Swift 6.2 crashes on an assignment of the erasure through `compaction?`.
+    guard var running = compaction else { return }
+    running.erasure = Compaction.Erasure(point: point)
+    running.index = point.last
+    compaction = running
   }
 
   private mutating func startSnapshot() {
