@@ -514,7 +514,7 @@ while let next = pending.popLast() {
   for case .targetItem(let name, _) in target.dependencies { pending.append(name) }
   for case .plugin(let name, _) in target.plugins ?? [] { pending.append(name) }
   // Mutants copy the sources of modules that they do not link.
-  if next == "WorldMutants" { pending.append("ShardWorlds") }
+  if next == "WorldMutants" { pending += ["ShardWorlds", "AionMetadata"] }
   if next == "RaftMutantTests" { pending.append("AionRaftExplorer") }
 }
 package.targets.removeAll { !needed.contains($0.name) }
