@@ -50,6 +50,7 @@ public struct ChangeOrigin: Hashable, Sendable {
 
   let encoded: [UInt8]
 
+  /// For `CommandBatch.origin`. A server keeps only the name of this author.
   public init(author: Author? = nil, cause: String? = nil) {
     var writer = WireWriter()
     if let author {
