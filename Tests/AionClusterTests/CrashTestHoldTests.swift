@@ -94,6 +94,16 @@ struct CrashTestHoldTests {
     #expect(again?.description == failure.description)
   }
 
+  /// The end of the body races with the holder's watch, which must not decide the run.
+  @Test("A run with a lost hold ends in the same way each time", arguments: 1...8)
+  func repeatable(rival _: Int) async throws {
+    for round in 1...50 {
+      try await #require(throws: CrashTestFailure.self, "round \(round)") {
+        try await ignoreLoss(CrashTest(only: 4_000_001))
+      }
+    }
+  }
+
   @Test("All faults include lost holds")
   func all() { #expect(CrashTest.Faults.all.contains(.lostHolds)) }
 }

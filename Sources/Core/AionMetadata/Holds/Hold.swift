@@ -83,7 +83,7 @@ public final class Hold: Sendable {
       // The first state of a watch may be from before the hold was taken, and would look like a
       // loss. So an element is only the signal to read the key.
       for try await _ in claim.plane.observeNewest(claim.key, in: claim.owners) {
-        if let loss = await look(), !isBrokenByTest { return loss }
+        if let loss = await look() { return loss }
       }
       if claim.owner.directory != nil, !Task.isCancelled { return .closed }
     } catch {
@@ -103,7 +103,8 @@ public final class Hold: Sendable {
       try await claim.fenced(at: index) { _ in }
       return nil
     } catch {
-      return (error as? ClusterError).flatMap { Self.isLoss($0) ? $0 : nil }
+      guard let error = error as? ClusterError, Self.isLoss(error) else { return nil }
+      return isBrokenByTest ? nil : error
     }
   }
 
