@@ -23,6 +23,7 @@ from typing import Any
 from urllib.parse import quote, urlencode, urlsplit
 
 TTL_SECONDS = 60
+PASSING = (429, 503, 504)  # The statuses of a member that is busy or away.
 
 
 class Refused(Exception):
@@ -32,28 +33,37 @@ class Refused(Exception):
         self.code: str = problem["sqlState"]
 
 
+def prepare(api: str, path: str, query: dict[str, str]) -> urllib.request.Request:
+    request = urllib.request.Request(f"{api}/v1/{quote(path)}?{urlencode(query, quote_via=quote)}")
+    if token := os.environ.get("AION_TOKEN"):
+        request.add_header("Authorization", f"Bearer {token}")
+    return request
+
+
+@contextmanager
+def retrying() -> Iterator[None]:
+    """Pauses after an error that may pass, so that a loop around it tries again."""
+    try:
+        yield
+    except (OSError, http.client.HTTPException) as error:
+        if isinstance(error, urllib.error.HTTPError) and error.code not in PASSING:
+            raise Refused(json.load(error)) from None
+        print(f"trying again: {error}", file=sys.stderr)
+        time.sleep(1)
+
+
 def call(
     api: str, path: str, body: dict[str, Any] | None = None, method: str = "POST", **query: str
 ) -> Any:
     """Repeats a request while the member is busy or away. A repeated write applies once."""
-    request = urllib.request.Request(f"{api}/v1/{quote(path)}?{urlencode(query, quote_via=quote)}")
-    if token := os.environ.get("AION_TOKEN"):
-        request.add_header("Authorization", f"Bearer {token}")
+    request = prepare(api, path, query)
     if body is not None:
         request.method, request.data = method, json.dumps(body).encode()
         request.add_header("Content-Type", "application/json")
         request.add_header("Idempotency-Key", str(uuid.uuid4()))
     while True:
-        try:
-            with urllib.request.urlopen(request, timeout=60) as answer:
-                return json.load(answer)
-        except urllib.error.HTTPError as error:
-            if error.code not in (429, 503, 504):
-                raise Refused(json.load(error)) from None
-            print(f"trying again: {error}", file=sys.stderr)
-        except (OSError, http.client.HTTPException) as error:
-            print(f"trying again: {error}", file=sys.stderr)
-        time.sleep(1)
+        with retrying(), urllib.request.urlopen(request, timeout=60) as answer:
+            return json.load(answer)
 
 
 def increment(api: str, key: str) -> int:
@@ -86,26 +96,43 @@ def listing(api: str, prefix: str) -> tuple[dict[str, bytes], int]:
     return {item["key"]: value(item) for item in items}, index
 
 
+def events(api: str, prefix: str, start: int) -> Iterator[dict[str, str]]:
+    """The fields of each event and keep-alive. After a break, it resumes behind the last id."""
+    request = prepare(api, "metadata-events", {"prefix": prefix, "from": str(start)})
+    while True:
+        with retrying(), urllib.request.urlopen(request, timeout=TTL_SECONDS / 2) as stream:
+            event: dict[str, str] = {}
+            for line in stream:
+                if line != b"\n":
+                    name, _, text = line.decode(errors="replace").rstrip("\n").partition(": ")
+                    event[name] = text
+                elif "event" in event:  # A gap or a problem ends the stream.
+                    if (problem := json.loads(event["data"]))["status"] not in PASSING:
+                        raise Refused(problem)
+                    raise ConnectionError(problem["detail"])
+                else:
+                    request.add_header("Last-Event-ID", event["id"])
+                    yield event
+                    event = {}
+            raise ConnectionError("the stream has ended")
+
+
 def watch(api: str, prefix: str, renew: Callable[[], None]) -> None:
-    interval, renewal_due = TTL_SECONDS // 4, time.monotonic()
+    renewal_due = time.monotonic()
     while True:
         try:
             copy, index = listing(api, prefix)
             print(f"listed {len(copy)} keys", flush=True)
-            query = {"prefix": prefix, "from": str(index + 1), "wait": str(interval)}
-            while True:
+            for event in events(api, prefix, index + 1):
                 if time.monotonic() >= renewal_due:
-                    renewal_due = time.monotonic() + interval
+                    renewal_due = time.monotonic() + TTL_SECONDS / 4
                     renew()
-                page = call(api, "metadata-changes", None, "GET", **query)
-                for change in page["changes"]:
-                    for edit in change["edits"]:
-                        if "value" in edit:
-                            copy[edit["key"]] = value(edit)
-                        else:
-                            copy.pop(edit["key"], None)
-                        print(f"{edit['key']!r} is {copy.get(edit['key'])!r}", flush=True)
-                query["from"] = page["next"]
+                for edit in json.loads(event["data"])["edits"] if "data" in event else []:
+                    if edit.get("isDeleted"):
+                        copy.pop(edit["key"], None)
+                    else:
+                        copy[edit["key"]] = value(edit)
+                    print(f"{edit['key']!r} is {copy.get(edit['key'])!r}", flush=True)
         except Refused as refusal:
             if refusal.status != 410:  # The changes or the listed state are gone: list again.
                 raise

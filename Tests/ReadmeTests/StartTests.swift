@@ -107,7 +107,7 @@ struct StartTests {
   }
 
   @Test(
-    "The Python program counts, renews, watches, and lists again after a 410", .needs("python3"))
+    "The Python program counts, renews, watches, and lists again after a gap", .needs("python3"))
   func python() async throws {
     let program = try Checkout.text(of: "Docs/Examples/keys.py")
     let blocks = try Checkout.text(of: keysPage).components(separatedBy: "```python\n").dropFirst()
