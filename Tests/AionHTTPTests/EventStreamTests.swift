@@ -141,6 +141,7 @@ struct EventStreamTests {
       #expect(indexes(in: answer) == [])
       #expect(answer.events.last?["event"] == "problem")
       #expect(answer.events.last?["data"]?.contains("\"status\":\(status)") == true)
+      #expect(answer.events.last?["data"]?.contains("open it again") == false)
     }
   }
 

@@ -46,7 +46,7 @@ final class EventStream: Sendable {
       let reason = "this member belongs to cluster \(cluster), and Last-Event-ID names another"
       return reply(beginning: lastEvent(for: Problem(410, "72000", reason + "; list again")))
     }
-    let applied = try await call.state().applied
+    let applied = try await confirmedIndex(for: call)
     let known = resumed?.index ?? start.map { max($0, 1).previous } ?? applied
     // A client learns every index from this log, so one beyond its end comes from another.
     guard known <= applied else {
@@ -58,6 +58,15 @@ final class EventStream: Sendable {
     var answer = reply(beginning: Array("\(stream.idLine(known))\n".utf8))
     answer.rest = { await stream.run(on: $0) }
     return answer
+  }
+
+  /// The refusal of other reads advises `consistency=local`, which a stream does not take.
+  private static func confirmedIndex(for call: Call) async throws -> LogIndex {
+    do { return try await call.state().applied } catch let problem as Problem
+      where problem.status == 503
+    {
+      throw Problem(503, "25006", "this member cannot confirm its state; ask another one")
+    }
   }
 
   private static func reply(beginning body: [UInt8]) -> Reply {
@@ -77,7 +86,8 @@ final class EventStream: Sendable {
         return try await catchUp(through: last, on: output)
       }
     } catch {
-      let problem = Problem(error)
+      // The text of `closed` tells a program to open its own directory again.
+      let problem = error as? ClusterError == .closed ? .unavailable : Problem(error)
       // After its restart the member may lack the entries that this stream has passed. Any other
       // failure may have lost a page, so the id must stay.
       let progress = problem.status == 503 ? "\(idLine(watch.position.previous))\n" : ""
@@ -110,7 +120,7 @@ final class EventStream: Sendable {
       guard isKeepAliveDue.exchange(false, ordering: .relaxed) else { continue }
       // A member that is cut off from its group has no changes either. The read then fails with
       // 503, so the client asks another member, and does not take the silence for an idle prefix.
-      if page.isEmpty { _ = try await call.state() }
+      if page.isEmpty { _ = try await Self.confirmedIndex(for: call) }
       try call.reviewCredential()
       try await output.send(ReplyBody(Array(": keep-alive\n\(idLine(page.through))\n".utf8)))
       alarm = setAlarm()
