@@ -15,15 +15,7 @@ struct WebClient {
     var description: String { "\(raw.status) \(raw.text)" }
     var json: Any? { try? JSONSerialization.jsonObject(with: Data(raw.text.utf8)) }
 
-    /// The fields of each block of server-sent events.
-    var events: [[String: String]] {
-      raw.text.components(separatedBy: "\n\n").dropLast().map { block in
-        block.split(separator: "\n").reduce(into: [:]) { fields, line in
-          let name = line.prefix { $0 != ":" }
-          fields[String(name)] = String(line.dropFirst(name.count + 2))
-        }
-      }
-    }
+    var events: [[String: String]] { WebClient.events(in: raw.text) }
 
     /// The value at a path such as `items.0.name`, as text.
     subscript(path: String) -> String? {
@@ -38,6 +30,16 @@ struct WebClient {
   var headers: [String: String] = [:]
 
   init(_ server: MemberServer) throws { port = try #require(server.apiAddress).port }
+
+  /// The fields of each complete block of server-sent events.
+  static func events(in text: String) -> [[String: String]] {
+    text.components(separatedBy: "\n\n").dropLast().map { block in
+      block.split(separator: "\n").reduce(into: [:]) { fields, line in
+        let name = line.prefix { $0 != ":" }
+        fields[String(name)] = String(line.dropFirst(name.count + 2))
+      }
+    }
+  }
 
   func with(_ name: String, _ value: String) -> WebClient {
     var client = self
