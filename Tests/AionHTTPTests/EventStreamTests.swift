@@ -115,11 +115,18 @@ struct EventStreamTests {
       for _ in 0..<12 { written.append("\(try await servers[0].member.propose(long).index)") }
       let request = HTTPConnection.request(
         "GET", "/v1/metadata-events?prefix=a/&from=\(written[0])&follow=false")
-      // The test and then one thread use it, never both at once.
-      nonisolated(unsafe) let connection = try #require(HTTPConnection(port: web.port))
-      #expect(connection.write(request))
-      try await web.ok("PUT /v1/metadata/b", "{'text':'1'}")
-      let raw = try #require(await onThread { connection.ask([]) })
+      // On a busy machine the member may close the reader, because all tests share one budget.
+      let raw = try await keepLooking(for: "the events") { () -> HTTPConnection.Answer? in
+        let evictions = "aion_http_evicted_connections_total"
+        let before = try await servers[0].metric(evictions)
+        // The test and then one thread use it, never both at once.
+        nonisolated(unsafe) let connection = try #require(HTTPConnection(port: web.port))
+        #expect(connection.write(request))
+        try await web.ok("PUT /v1/metadata/b", "{'text':'1'}")
+        if let raw = await onThread({ connection.ask([]) }) { return raw }
+        try #require(await servers[0].metric(evictions) > before)
+        return nil
+      }
       #expect(indexes(in: WebClient.Answer(raw: raw)) == written)
     }
   }
