@@ -42,6 +42,8 @@ struct HoldJobTests {
     }
   }
 
+  /// `body` must wait for the status of each holder. One that outlives the member would try to hand
+  /// over for the timeout that tests give to `aionctl`, which is an hour.
   private func withShell(_ body: (Shell) async throws -> Void) async throws {
     try await ClusterRig.run(founders: 1) { rig in
       try await withRemoteControlPlane(rig.client) { plane in
@@ -94,6 +96,7 @@ struct HoldJobTests {
       try await shell.line(in: "job")
       try shell.type("one\ntwo\n")
       #expect(try await shell.line(in: "paged") == "two")
+      #expect(try await shell.status() == "0")
     }
   }
 
@@ -135,6 +138,7 @@ struct HoldJobTests {
       #expect(try await shell.status() == "149")
       try shell.type("fg\nsecret\n")
       #expect(try await shell.line(in: "answer") == "secret")
+      #expect(try await shell.status() == "0")
     }
   }
 
@@ -179,6 +183,7 @@ struct HoldJobTests {
       try await shell.line(in: "job")
       kill(try #require(Int32(await shell.line(in: "holder"))), SIGTERM)
       try await shell.line(in: "ended")
+      #expect(try await shell.status() == "143")
     }
   }
 }
