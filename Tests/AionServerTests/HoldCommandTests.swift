@@ -131,6 +131,24 @@ struct HoldCommandTests {
     }
   }
 
+  @Test("After the command's end, a signal ends the wait for a group that is gone")
+  func signalWithoutGroup() async throws {
+    try await withGroup { rig, _ in
+      let started = "\(rig.folder)/started"
+      let holder = try hold(of: rig, ": >\(started); exec sleep 3600")
+      try await keepLooking(for: "the command") { FileManager.default.fileExists(atPath: started) }
+      try rig.kill(1)
+      // The first signals go to the command.
+      try await keepLooking(for: "the end of aionctl") {
+        holder.signal(SIGTERM)
+        return !holder.isRunning
+      }
+      #expect(try await holder.end().exitCode == SIGTERM)
+      // The test's own client closes its session there.
+      try rig.start(1)
+    }
+  }
+
   /// `cat` ends only when the last process that has its pipe does.
   @Test(
     "No process of the command outlives the hold, or aionctl",

@@ -27,6 +27,10 @@ final class ChildCommand: Sendable {
     case ended
   }
 
+  /// A service manager signals the command and this process at once, so a signal may come just
+  /// after the command's end. The hold should then still be released, or a rival waits for its TTL.
+  private static let secondsToHandOver = 1.0
+
   private let arguments: [[UInt8]]
   private let killAfter: Duration
   private let launcher = Launcher()
@@ -59,7 +63,30 @@ final class ChildCommand: Sendable {
       var pause: Int32?
       while true {
         pause = advance(by: SignalTrap.next(within: pause))
-        if interruption != nil { return interrupt() }
+        if interruption != nil { interrupt() }
+        if isOver { return Self.endAtNextSignal() }
+      }
+    }
+  }
+
+  /// Whether the command has ended, or will never start.
+  private var isOver: Bool {
+    stage.withLock { stage in
+      switch stage {
+      case .waiting, .running: false
+      case .interrupted, .ended: true
+      }
+    }
+  }
+
+  /// With the command over, this process only deletes its keys and closes its session. If the group
+  /// is away, each takes up to the timeout of a call, and the user must be able to end that wait.
+  private static func endAtNextSignal() {
+    while true {
+      guard let signal = SignalTrap.next(within: nil), [SIGTERM, SIGINT, SIGHUP].contains(signal)
+      else { continue }
+      DispatchQueue.global().asyncAfter(deadline: .now() + secondsToHandOver) {
+        SignalTrap.suffer(signal, withGroup: false)
       }
     }
   }
