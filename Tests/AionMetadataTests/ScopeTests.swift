@@ -97,14 +97,20 @@ struct ScopeTests {
     let left = try await first.whileHolding("job", in: owners, ttl: .seconds(1_000)) { _ in
       first.snapshot()
     }
-    let plane = InMemoryControlPlane(log: InMemoryLog(left))
-    func tryIt() async throws {
-      try await plane.whileHolding("job", in: owners, waitingAtMost: .zero) { _ in }
+    let entry = try #require(left.metadata(Array("owner/job".utf8)))
+    let expiry = try #require(entry.expiry)
+    // Its clock stands still. In memory, the real time would count, too.
+    try await CrashTest(only: 0).run { _ in
+    } check: { plane, _ in
+      func tryIt() async throws {
+        try await plane.whileHolding("job", in: owners, ttl: .hour, waitingAtMost: .zero) { _ in }
+      }
+      try await plane.putMetadata(entry.key, value: entry.value, expiry: expiry)
+      try await plane.advanceTime(by: .seconds(1_000))
+      await expectRefusal(Refusals.holdTaken, tryIt)
+      try await plane.advanceTime(by: .seconds(10))
+      try await tryIt()
     }
-    await plane.advanceTime(by: .seconds(1_000))
-    await expectRefusal(Refusals.holdTaken, tryIt)
-    await plane.advanceTime(by: .seconds(10))
-    try await tryIt()
   }
 
   @Test("A hold raises no level")
