@@ -21,7 +21,7 @@ final class AuthorTests: Sendable {
       try await plane.put(1, at: "1", in: numbers)
       try await plane.writing(as: "anna") {
         try await plane.atomically { try $0.put(2, at: "2", in: numbers) }
-        try await plane.whileHolding("h", in: Keyspace("hold/")) { [numbers] _ in
+        try await plane.whileHolding("h", in: Keyspace("hold/"), ttl: .hour) { [numbers] _ in
           _ = try await plane.put(3, at: "3", in: numbers)
         }
       }

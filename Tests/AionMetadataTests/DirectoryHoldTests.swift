@@ -32,7 +32,7 @@ final class DirectoryHoldTests: Sendable {
   private func timeToTake(in name: String) async throws -> Duration {
     try await withDurableControlPlane(at: "\(folder)/\(name)") { plane in
       try await ContinuousClock().measure {
-        try await plane.whileHolding("job", in: owners) { _ in }
+        try await plane.whileHolding("job", in: owners, ttl: .hour) { _ in }
       }
     }
   }
@@ -42,7 +42,8 @@ final class DirectoryHoldTests: Sendable {
     try await abandonHold(ttl: .hour)
     try await withDurableControlPlane(at: "\(folder)/data") { plane in
       let former = try #require(try await plane.metadata(Array("owner/job".utf8)))
-      #expect(try await plane.whileHolding("job", in: owners) { $0.index } > former.index)
+      #expect(
+        try await plane.whileHolding("job", in: owners, ttl: .hour) { $0.index } > former.index)
     }
   }
 
@@ -57,11 +58,11 @@ final class DirectoryHoldTests: Sendable {
   func restored() async throws {
     let fence = try await withDurableControlPlane(at: "\(folder)/data") { plane in
       try await plane.backup(to: "\(folder)/backup")
-      return try await plane.whileHolding("job", in: owners) { $0.index }
+      return try await plane.whileHolding("job", in: owners, ttl: .hour) { $0.index }
     }
     _ = try await DurableControlPlane.restore("\(folder)/backup", into: "\(folder)/new")
     let next = try await withDurableControlPlane(at: "\(folder)/new") { plane in
-      try await plane.whileHolding("job", in: owners) { $0.index }
+      try await plane.whileHolding("job", in: owners, ttl: .hour) { $0.index }
     }
     #expect(next > fence)
   }

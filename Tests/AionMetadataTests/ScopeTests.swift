@@ -123,7 +123,7 @@ struct ScopeTests {
       try await $0.put(1, at: "a", in: numbers)
     }
     try await withDurableControlPlane(at: members.folder + "/a") { plane in
-      try await plane.whileHolding("job", in: owners) { _ in }
+      try await plane.whileHolding("job", in: owners, ttl: .hour) { _ in }
       #expect(plane.snapshot().featureLevel == 6)
     }
   }

@@ -23,7 +23,7 @@ struct KeysUpgradeTests {
         try await plane.add(2, to: "sum", in: numbers)
         _ = try? await plane.add(1, to: "sum", in: numbers, atMost: 42)
         _ = try await plane.next(NumberSequence("id"))
-        try await plane.whileHolding("job", in: Keyspace("hold/")) { _ in }
+        try await plane.whileHolding("job", in: Keyspace("hold/"), ttl: .hour) { _ in }
         try await plane.put(1, at: "short", in: numbers, ttl: .milliseconds(1))
         try await keepLooking(for: "the expiry") { try await plane.count(numbers) == 1 }
         let listing = try await StartedProgram(

@@ -106,7 +106,7 @@ struct ExpiryExamples {
     }
     #expect(!hasRun)
     #expect(try await plane.get("nightly", from: progress) == nil)
-    #expect(try await runNightly(on: plane))
+    #expect(try await repeatingAfterLostHolds { try await runNightly(on: plane) })
     #expect(try await plane.get("nightly", from: progress) == 1)
   }
 }

@@ -71,9 +71,10 @@ struct SmallExampleTests {
 
   @Test("The key of a hold has the name of its holder")
   func holder() async throws {
-    try await confirmation { shown in
-      try await announce(on: plane) { if $0 == "10.0.0.7:8080" { shown() } }
-    }
+    let (names, shown) = AsyncStream<String?>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    try await repeatingAfterLostHolds { try await announce(on: plane) { shown.yield($0) } }
+    shown.finish()
+    #expect(await names.contains("10.0.0.7:8080"))
   }
 
   @Test("A batch applies until the key of its condition is written again")

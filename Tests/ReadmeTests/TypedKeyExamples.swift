@@ -59,7 +59,7 @@ struct TypedKeyExamples {
     let present = try await size(of: "notes", in: root, from: plane)
     let inOneState = try await size(of: "notes", in: root, from: plane.snapshot().reader)
     let checked = try await plane.atomically { try await size(of: "notes", in: root, from: $0) }
-    let held = try await plane.whileHolding("reader", in: holds) { hold in
+    let held = try await plane.whileHolding("reader", in: holds, ttl: .seconds(3_600)) { hold in
       try await size(of: "notes", in: root, from: hold)
     }
     #expect([present, inOneState, checked, held] == [300, 300, 300, 300])

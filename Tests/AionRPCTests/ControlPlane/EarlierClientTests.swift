@@ -53,7 +53,7 @@ struct EarlierClientTests {
       group.apply(CommandBatch(.expireMetadata(key, in: .cluster, since: since)))
     }
     try await writer.setMetadataRoom(writer.metadataUsage().used)
-    try await writer.whileHolding("job", in: Keyspace("hold/")) { _ in
+    try await writer.whileHolding("job", in: Keyspace("hold/"), ttl: .seconds(3_600)) { _ in
       _ = try? await writer.put(1, at: "more", in: numbers)
     }
     _ = try? await writer.put(1, at: "more", in: numbers)
