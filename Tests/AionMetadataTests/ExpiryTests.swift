@@ -28,15 +28,16 @@ struct ExpiryTests {
 
   @Test("A plain put ends an expiry; an addition and a transaction that has read the key keep it")
   func keeping() async throws {
+    // The real time counts, too, so each margin is longer than the test may take.
     let plane = InMemoryControlPlane()
     for key in ["added", "blind", "listed", "plain", "read", "renewed", "told"] {
-      try await plane.put(1, at: key, in: numbers, ttl: minute)
+      try await plane.put(1, at: key, in: numbers, ttl: .hour)
     }
-    await plane.advanceTime(by: .seconds(30))
+    await plane.advanceTime(by: minute * 30)
     try await plane.put(2, at: "plain", in: numbers)
-    try await plane.put(2, at: "renewed", in: numbers, ttl: minute)
-    try await plane.add(1, to: "added", in: numbers, ttl: .hour)
-    try await plane.add(1, to: "new", in: numbers, ttl: .seconds(10))
+    try await plane.put(2, at: "renewed", in: numbers, ttl: .hour)
+    try await plane.add(1, to: "added", in: numbers, ttl: .hour * 24)
+    try await plane.add(1, to: "new", in: numbers, ttl: minute * 10)
     try await plane.atomically { edit in
       try edit.put(2, at: "blind", in: numbers)
       try await edit.add(1, to: "read")
@@ -45,9 +46,9 @@ struct ExpiryTests {
         try edit.put(value + 1, at: key, in: numbers)
       }
     }
-    await plane.advanceTime(by: .seconds(31))
+    await plane.advanceTime(by: minute * 31)
     #expect(try await stored(in: plane) == "blind=2 plain=2 renewed=2 told=2")
-    await plane.advanceTime(by: minute)
+    await plane.advanceTime(by: .hour)
     #expect(try await stored(in: plane) == "blind=2 plain=2 told=2")
   }
 
@@ -121,9 +122,12 @@ struct ExpiryTests {
     var servers = try await members.found()
     let leader = try await servers.leader().member
     try await keepLooking(for: "the level") { leader.snapshot().featureLevel == .newest }
-    try await leader.put(1, at: "stays", in: numbers, ttl: .hour)
-    try await leader.put(1, at: "goes", in: numbers, ttl: .seconds(2))
-    let deadline = leader.snapshot().metadata(Array("n/goes".utf8))?.expiry?.deadline
+    // A busy machine may change the leader, and a client follows that.
+    let client = servers.client
+    try await client.put(1, at: "stays", in: numbers, ttl: .hour)
+    try await client.put(1, at: "goes", in: numbers, ttl: .seconds(2))
+    let deadline = try await client.metadata(Array("n/goes".utf8))?.expiry?.deadline
+    await client.close()
     let addresses = servers.map(\.address)
     await members.close(servers)
     try await keepLooking(for: "the deadline") { leader.now > deadline ?? .epoch }

@@ -60,9 +60,13 @@ final class ScopeToolTests {
   @Test("A key that another replaces ends its command, and keeps the other's value")
   func losing() async throws {
     try await members.withServer { server in
+      // On a busy machine the key may expire first, and the signal for that must not end the put.
+      let script = """
+        trap 'lost=1' TERM; (trap '' TERM; $CTL metadata put w other)
+        until [ "$lost" ]; do :; done
+        """
       let ended = try await server.aionctl(
-        "metadata keep w mine --ttl 4s",
-        running: "$CTL metadata put w other; exec tail -f /dev/null")
+        "metadata keep w mine --ttl 4s --kill-after 1h", running: script)
       #expect(ended.exitCode == 75)
       #expect(try await server.metadata("get w") == "other")
     }
