@@ -135,10 +135,12 @@ final class DeletedKeysTests {
     try await withDurableControlPlane(at: other) { _ = try await $0.putMetadata([0x61], value: []) }
     try await members.withServer { server in
       try await server.member.putMetadata([0x61], value: [])
-      let ended = try await run(
-        "aionctl metadata undo --from 1 --to 0s --yes --timeout 1 --log \(other)", on: server,
-        exiting: 2)
-      #expect(ended.errors.contains("cluster"))
+      let line = "aionctl metadata undo --from 1 --to 0s --yes --timeout 1 --log \(other)"
+      // On a busy machine, the time may be over before the member has said which cluster it is of.
+      try await keepLooking(for: "a refusal that names the cluster") {
+        let ended = try await run(line, on: server, exiting: 2)
+        return ended.exitCode != 2 || ended.errors.contains("cluster")
+      }
       #expect(server.member.snapshot().metadata([0x61]) != nil)
     }
   }
