@@ -11,7 +11,8 @@ public struct DurableConfiguration: Hashable, Sendable {
   /// The encoded size of the commands after the newest snapshot at which the next one is written.
   /// Log files that are no longer needed are then deleted. On a small disk it comes earlier.
   public var snapshotAfter: ByteCount
-  /// The number of entries before the newest snapshot that stay in memory, for members that lag.
+  /// The number of newest entries that stay in memory, for members that lag. As many before the
+  /// newest snapshot can still be sent from the log.
   public var keptEntries: Int
   /// The number of newest commands that stay in memory, for readers of `changes(from:)`.
   public var keptChanges: Int

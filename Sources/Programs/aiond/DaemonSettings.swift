@@ -159,8 +159,8 @@ extension DaemonSettings {
       SettingRow(
         "kept_entries", \.storage.keptEntries, .number(1...10_000_000),
         help: """
-          Log entries that stay in memory after a snapshot, 64 MiB at most; a follower that lags \
-          further is sent the snapshot.
+          Log entries that stay in memory, 64 MiB at most; a follower that lacks an older one \
+          from before the newest snapshot is sent the snapshot.
           """),
       SettingRow(
         "log.history", \.storage.chosenHistorySize,

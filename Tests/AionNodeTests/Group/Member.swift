@@ -25,6 +25,10 @@ final class Member {
   /// Whether a received snapshot is read at once. If not, it waits in `reading`.
   var readsSnapshots = true
   private(set) var reading: SnapshotReading<InMemoryLogDirectory, ClusterState>?
+  /// Whether evicted entries are read at once. If not, the job waits in `logReading`.
+  var readsLog = true
+  private(set) var logReading: LogReading<InMemoryLogDirectory>?
+  private(set) var logReadCount = 0
   /// The envelopes that it sent before a sync, and before it applied entries.
   let early = EarlyEnvelopes()
 
@@ -51,6 +55,11 @@ final class Member {
     if writingSnapshots { node.writeSnapshots(effects: &effects) }
     if let next = node.nextSnapshotReading() { reading = next }
     if readsSnapshots { read() }
+    if let next = node.nextLogReading() { logReading = next }
+    if readsLog, let job = logReading.take() {
+      logReadCount += 1
+      node.logRead(job.run(), effects: &effects)
+    }
     for reply in effects.replies { outcomes[reply.id] = reply.outcome }
     for reply in effects.membershipReplies { memberships[reply.id] = reply.outcome }
     reads += effects.reads

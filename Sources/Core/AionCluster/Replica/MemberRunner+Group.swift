@@ -25,6 +25,9 @@ extension MemberRunner {
     case .snapshotRead(let read):
       member.snapshotRead(read, effects: &effects)
       carryOut()
+    case .logRead(let read):
+      member.logRead(read, effects: &effects)
+      carryOut()
     case .unreachable(let replica): member.peerUnreachable(replica, effects: &effects)
     case .lost(let replica): group?.lost.append(replica)
     case .read(let waiter): group?.reads.add(waiter)
@@ -102,6 +105,7 @@ extension MemberRunner {
     guard let delegate = group?.delegate, let time = group?.time else { return }
     if !effects.envelopes.isEmpty { delegate.send(time.reporting(in: effects.envelopes)) }
     if let reading = member.nextSnapshotReading() { background.start(reading) }
+    if let reading = member.nextLogReading() { background.start(reading) }
     for outcome in effects.reads { group?.reads.answer(outcome) }
     if effects.membership != nil { postReport() }
     for refusal in effects.refusals { delegate.refused(refusal) }

@@ -6,8 +6,8 @@ import Dispatch
 import Synchronization
 
 /// Does a member's slow work on threads of its own: writes snapshots, verifies received ones,
-/// prepares the next log file, and records how far the log is synced. It also has the member check
-/// its files every second.
+/// reads old entries, prepares the next log file, and records how far the log is synced. It also
+/// has the member check its files every second.
 ///
 /// One job of each kind runs at a time. On a simulated disk there are no threads and no checks, so
 /// that a run can be repeated.
@@ -71,6 +71,11 @@ final class BackgroundWorker: Sendable {
   /// Verifies a received snapshot.
   func start(_ reading: SnapshotReading<MemberDirectory, ClusterState>) {
     run { .snapshotRead(reading.run()) }
+  }
+
+  /// Reads entries for a follower that lags.
+  func start(_ reading: LogReading<MemberDirectory>) {
+    run { .logRead(reading.run()) }
   }
 
   func start(_ review: FileReview<MemberDirectory>) {

@@ -30,6 +30,8 @@ enum MemberRequest: Sendable {
   // Only in a group
   /// A background thread has verified a received snapshot.
   case snapshotRead(SnapshotRead<ClusterState>)
+  /// A background thread has read the entries that a follower waits for.
+  case logRead(ReadEntries)
   /// An envelope came from another member. The size is that of its encoded form.
   case received(Envelope, ByteCount)
   /// An envelope to this member could not be sent.

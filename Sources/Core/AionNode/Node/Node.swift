@@ -116,6 +116,8 @@ package struct Node<Directory: LogDirectory, Machine: StateMachine>: ~Copyable {
   var replacementSnapshot: LogIndex?
   /// Decides which applied entries stay in memory.
   var kept = KeptEntries()
+  /// Whether evicted entries are being read. They are until `logRead` is called.
+  var isReadingLog = false
   /// Membership changes that opening has applied, and that `start` has yet to record.
   var replayedChanges: [ConfigurationChange] = []
   /// Whether a snapshot is being written. It is until `snapshotEnded` is called.

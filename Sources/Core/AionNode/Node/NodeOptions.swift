@@ -12,11 +12,15 @@ package struct NodeOptions: Hashable, Sendable {
   package var batchSize: ByteCount
   /// The member writes a snapshot when the commands since the newest one have this encoded size.
   package var snapshotAfter: ByteCount
-  /// The number of entries before the newest snapshot that stay in memory, for members that lag.
+  /// The number of entries before the newest snapshot that are kept for members that lag. As many
+  /// of the newest kept entries are never evicted.
   package var keptEntries: Int
-  /// The size in memory of these entries, and of the applied ones after that snapshot. Older ones
-  /// are removed, unless this member leads and a follower that answers lacks them.
+  /// The size (`Entry.heldSize`) of the kept entries, with the applied ones after that snapshot.
+  /// Older ones are given up, unless this member leads and a follower that answers lacks them.
   package var keptSize = ByteCount.mebibytes(64)
+  /// The size of the newest kept entries that stay in memory. Older ones are evicted, with the same
+  /// exception, and a leader reads them from its log when a follower needs them.
+  package var residentSize = ByteCount.mebibytes(4)
   /// The size of the log entries in memory while a directory is opened. For a short time it can be
   /// twice as much.
   package var replayWindow = ByteCount.mebibytes(16)

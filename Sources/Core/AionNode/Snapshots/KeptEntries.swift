@@ -22,7 +22,7 @@ struct KeptEntries {
   /// The size in memory of all entries that were applied since the opening.
   private var total = ByteCount.zero
 
-  /// About the memory of the applied entries that are still kept.
+  /// About the memory of the applied entries that are still kept, if none of them is evicted.
   var size: ByteCount { total - (marks.first?.total ?? total) }
 
   /// Counts an entry that was applied.
@@ -41,13 +41,25 @@ struct KeptEntries {
   /// Removes the marks after which at least `limit` was applied, unless a member needs entries
   /// before them. A member counts if it was active at any mark within the limit.
   ///
-  /// - Parameter first: The oldest entry in memory.
+  /// - Parameter first: The oldest entry that is kept.
   /// - Returns: The newest of the removed marks.
   mutating func takeMark(limit: ByteCount, first: LogIndex) -> SnapshotMetadata? {
-    let old = marks.dropLast().prefix { total - $0.total >= limit }
-    let stored = marks[old.count...].lazy.map(\.stored).min() ?? .zero
+    let (old, stored) = marks(beyond: limit)
     let due = old.prefix { $0.start.position.index <= max(stored, first.previous) }
     marks.removeFirst(due.count)
     return due.last?.start
+  }
+
+  /// The newest mark up to an index after which at least `limit` was applied, and before which no
+  /// member needs entries.
+  func newestMark(beyond limit: ByteCount, upTo index: LogIndex) -> SnapshotMetadata? {
+    let (old, stored) = marks(beyond: limit)
+    return old.last { $0.start.position.index <= min(stored, index) }?.start
+  }
+
+  /// The marks after which at least `limit` was applied, and the lowest `stored` of the others.
+  private func marks(beyond limit: ByteCount) -> (old: ArraySlice<Mark>, stored: LogIndex) {
+    let old = marks.dropLast().prefix { total - $0.total >= limit }
+    return (old, marks[old.count...].lazy.map(\.stored).min() ?? .zero)
   }
 }

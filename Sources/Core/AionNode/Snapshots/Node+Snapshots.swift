@@ -64,7 +64,7 @@ extension Node {
   /// Reports how the writing of a snapshot ended. If it is durable, deletes log entries that are no
   /// longer needed.
   ///
-  /// The newest `keptEntries` before it stay in memory, up to `keptSize`. On disk, only entries
+  /// The newest `keptEntries` before it are kept, up to `keptSize`. On disk, only entries
   /// that the *previous* snapshot covers are deleted: if the newest one turns out to be damaged,
   /// the previous one and the log still give the state.
   package mutating func snapshotEnded(
@@ -118,14 +118,21 @@ extension Node {
     return (behind.map(\.match) + pinnedSnapshots).reduce(unkept, min)
   }
 
-  /// Removes applied entries from memory, except the newest `keptSize`. A leader also keeps those
-  /// that a member lacks, while that member answers.
+  /// Gives up applied entries, except the newest `keptSize`, and evicts most of the others. A
+  /// leader keeps those that a member lacks in memory, while that member answers.
   mutating func forgetOldEntries(applied position: LogPosition) {
     kept.mark(
       SnapshotMetadata(position: position, membership: raft.membership),
       stored: pinnedSnapshots.reduce(raft.storedByActive ?? position.index, min))
-    guard let start = kept.takeMark(limit: options.keptSize, first: raft.firstIndex) else { return }
-    raft.forget(through: start)
+    if let start = kept.takeMark(limit: options.keptSize, first: raft.firstKeptIndex) {
+      raft.forget(through: start)
+    }
+    // The answer to a membership change depends on the term of its entry.
+    guard pendingMembership == nil else { return }
+    let newest = LogIndex(position.index.rawValue - min(position.index.rawValue, keptEntries))
+    if let start = kept.newestMark(beyond: options.residentSize, upTo: newest) {
+      raft.evict(through: start)
+    }
   }
 
   private var keptEntries: UInt64 { UInt64(max(0, options.keptEntries)) }

@@ -17,6 +17,9 @@ extension RaftCore {
     precondition(
       start.position.index >= log.first.previous || log.first.previous == .zero,
       "start \(start.position) leaves a gap before \(log.first)")
+    precondition(
+      evicted == nil || firstKeptIndex < log.first,
+      "evicted from \(firstKeptIndex), and in memory from \(log.first)")
     precondition(agreed <= last, "agreed \(agreed) passed last \(last)")
     checkRole()
   }

@@ -101,7 +101,9 @@ extension RaftCore {
     guard let progress = progress(of: follower), !progress.isPaused else { return false }
     let previousIndex = progress.next.previous
     guard let previousTerm = log.entries.term(at: previousIndex) else {
-      return sendSnapshot(to: follower)
+      guard isEvicted(after: previousIndex) else { return sendSnapshot(to: follower) }
+      if progress.isActive { evicted?.isWanted = true }
+      return false
     }
     let entries = entriesToSend(to: progress)
     if entries.isEmpty, unlessEmpty { return false }

@@ -27,6 +27,7 @@ extension RaftCore {
       entries: entries(index.next..<max(index.next, end)), isRecovering: isRecovering)
     core.log.shareEntries(of: log)
     core.origin = origin
+    core.evicted = evicted.map { EvictedEntries(after: $0.after) }
     if case .follower = role, term == hardState.term {
       core.role = role
       core.lastHandedOut.leadership.leader = leader

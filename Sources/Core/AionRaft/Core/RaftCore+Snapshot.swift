@@ -18,7 +18,7 @@ extension RaftCore {
   /// A slow follower can catch up from entries that are still in memory. Keep those after
   /// `oldestSnapshotOnItsWay`: the follower continues from them, and needs no second snapshot.
   package mutating func compact(through index: LogIndex) {
-    log.compact(through: min(index, snapshot.position.index, log.applied))
+    discard(through: min(index, snapshot.position.index, log.applied))
   }
 
   /// Removes the applied entries from memory, also those that no snapshot covers. A follower that
@@ -29,14 +29,21 @@ extension RaftCore {
     forget(through: SnapshotMetadata(position: position, membership: membership))
   }
 
-  /// The same for the entries up to an applied one. Does nothing if that is not in memory.
+  /// The same for the entries up to an applied one. Does nothing if that is gone already.
   ///
   /// - Parameter start: The position of that entry, and the membership there.
   package mutating func forget(through start: SnapshotMetadata) {
     let index = start.position.index
-    guard index >= log.first, index <= log.applied else { return }
-    if index > snapshot.position.index { origin = start }
+    guard index <= log.applied else { return }
+    if index >= log.first, index > snapshot.position.index { origin = start }
+    discard(through: index)
+  }
+
+  /// Gives up the entries up to an index, in memory or evicted.
+  private mutating func discard(through index: LogIndex) {
     log.compact(through: index)
+    guard let after = evicted?.after else { return }
+    if index >= log.first.previous { evicted = nil } else { evicted?.after = max(after, index) }
   }
 
   /// On a leader, the last entry that all active members have acknowledged, learners included. A
@@ -59,10 +66,13 @@ extension RaftCore {
     let metadata = log.incoming ?? snapshot
     // A follower installs only a snapshot that includes it as a member, and the leader's log must
     // continue from the snapshot.
-    guard metadata.position.index > .zero, metadata.membership.contains(follower),
-      metadata.position.index >= log.first.previous
-    else {
-      wantsSnapshot = true
+    let isUsable = metadata.position.index > .zero && metadata.membership.contains(follower)
+    guard isUsable, metadata.position.index >= log.first.previous else {
+      if isUsable, isEvicted(after: metadata.position.index) {
+        evicted?.isWanted = true
+      } else {
+        wantsSnapshot = true
+      }
       return false
     }
     updateProgress(of: follower) { $0.install(metadata.position.index) }
@@ -91,6 +101,7 @@ extension RaftCore {
     agreed = .zero
     snapshot = metadata
     origin = nil
+    evicted = nil
     membership = metadata.membership
     return true
   }

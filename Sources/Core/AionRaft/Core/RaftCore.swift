@@ -13,8 +13,8 @@ package import AionModel
 /// give the same outputs. A copy is an independent member.
 ///
 /// Each part of the protocol has a file: election, replication (the leader's side), following (the
-/// follower's side), commit, membership, snapshots, reads, transfer, recovery, restart, stretch,
-/// invariants.
+/// follower's side), commit, membership, snapshots, eviction, reads, transfer, recovery, restart,
+/// stretch, invariants.
 package struct RaftCore: Hashable, Sendable {
   /// The ID of this member; above 0.
   package let id: ReplicaID
@@ -43,6 +43,8 @@ package struct RaftCore: Hashable, Sendable {
   /// The position that this member was started at, or of `forget(through:)`, while it is later
   /// than the newest snapshot. Entries up to it are applied and not in memory.
   var origin: SnapshotMetadata?
+  /// The entries before the oldest one in memory that the caller can read from its disk.
+  var evicted: EvictedEntries?
 
   // Parts of the next output
   var messages: [Message] = []
@@ -160,7 +162,8 @@ extension RaftCore {
     return lower < upper ? log.entries.entries(lower..<upper) : []
   }
 
-  /// Finds how many entries before `end` fit into a size.
+  /// Finds how many entries before `end` fit into a size. Evicted entries take no memory, so
+  /// they all fit.
   ///
   /// - Returns: The index before the oldest entry that fits, and at least `limit`.
   package func newestEntries(
@@ -173,7 +176,7 @@ extension RaftCore {
       guard left >= 0 else { return index }
       index = index.previous
     }
-    return max(limit, index)
+    return max(limit, min(index, firstKeptIndex.previous))
   }
 
   /// The term of an entry, or of the newest compacted one; `nil` if unknown.

@@ -59,6 +59,14 @@ struct RaftLog: Hashable, Sendable {
     precondition(entries.last == last, "the entries end at \(entries.last), not at \(last)")
   }
 
+  /// Puts older entries in front. They must end at the position before the first entry.
+  mutating func prepend(_ older: EntryLog) {
+    precondition(older.last == entries.base, "\(older.last) is not the base \(entries.base)")
+    var joined = older
+    for index in first..<last.index.next { joined.append(entries[index]) }
+    entries = joined
+  }
+
   mutating func append(_ entry: Entry) { entries.append(entry) }
 
   mutating func truncate(after index: LogIndex) {

@@ -12,6 +12,7 @@ package struct CoverageMarks: Hashable, Sendable {
     // Logs
     case appendRejected = "append rejected"
     case truncation = "log truncated"
+    case entriesRead = "entries read for a follower"
     case crashInCall = "crash while a disk was busy"
     case restart = "restart with a log"
     case tornTail = "torn tail dropped"

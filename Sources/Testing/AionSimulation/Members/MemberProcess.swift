@@ -90,12 +90,13 @@ final class MemberProcess<Machine: StateMachine> {
     case ended(Job)
   }
 
-  enum Job: Int { case snapshot, segment, reading }
+  enum Job: Int { case snapshot, segment, reading, logReading }
 
   /// The result of a job, which is computed when the job starts.
   enum Work {
     case snapshot(Result<SnapshotMetadata, LogFault>)
     case segment(PreparedSegment<SimulatedDirectory>?)
     case reading(SnapshotRead<Watched<Machine>>)
+    case logReading(ReadEntries)
   }
 }

@@ -61,6 +61,7 @@ extension NodeOptions {
     snapshotAfter = generator.one(of: [.kibibytes(2), .kibibytes(8), .kibibytes(64)])
     keptEntries = generator.one(of: [1, 20, 200])
     keptSize = .kibibytes(keptEntries == 20 ? 2 : 64)
+    residentSize = ByteCount(512)
     replayWindow = .kibibytes(keptEntries == 200 ? 64 : 2)
     snapshotChunk = generator.one(of: [ByteCount(256), .kibibytes(2)])
     snapshotWindow = generator.one(of: [.kibibytes(1), .kibibytes(8)])

@@ -238,15 +238,6 @@ extension World {
     process.node.propose(
       batch, from: first, at: replica.clock.wallTime(at: now), effects: &process.effects)
   }
-
-  private func end(_ job: MemberProcess<Machine>.Job, _ process: MemberProcess<Machine>) {
-    switch process.jobs.removeValue(forKey: job) {
-    case .snapshot(let outcome): process.node.snapshotEnded(outcome, effects: &process.effects)
-    case .segment(let segment): process.node.adopt(segment)
-    case .reading(let read): process.node.snapshotRead(read, effects: &process.effects)
-    case nil: break
-    }
-  }
 }
 
 // MARK: - Effects
@@ -280,11 +271,7 @@ extension World {
     if let leadership = effects.leadership { note(leadership, of: replica) }
     if let recovery = effects.recovery { try note(recovery, of: replica) }
     coverage.note(.snapshotInstalled, if: effects.installed != nil)
-    for work in effects.work { start(work, replica, process) }
-    if let preparation = process.node.nextSegmentPreparation() {
-      start(preparation, replica, process)
-    }
-    if let reading = process.node.nextSnapshotReading() { start(reading, replica, process) }
+    startJobs(effects.work, replica, process)
     try checkFault(of: replica, process)
   }
 
@@ -343,50 +330,5 @@ extension World {
       "member \(replica.id) is \(leadership.role) in term \(leadership.term)"
         + (leadership.leader.map { ", led by \($0)" } ?? ""))
     coverage.note(.election, if: leadership.role == .leader)
-  }
-
-  /// Writes a snapshot, as another thread would while the member continues.
-  private func start(
-    _ work: BackgroundWork<Watched<Machine>>, _ replica: SimulatedMember<Machine>,
-    _ process: MemberProcess<Machine>
-  ) {
-    guard case .snapshot(let view, let metadata) = work else { return }
-    replica.disk.begin(at: now)
-    let store = process.node.snapshots
-    let wall = replica.clock.wallTime(at: now)
-    let outcome = Result { () throws(LogFault) in
-      try Watched<Machine>.write(view, metadata, to: store, now: wall)
-      return metadata
-    }
-    say("member \(replica.id) writes a snapshot to \(metadata.position)")
-    coverage.note(.snapshotWritten, if: (try? outcome.get()) != nil)
-    coverage.note(.snapshotFailed, if: (try? outcome.get()) == nil)
-    begin(.snapshot, .snapshot(outcome), replica, process)
-  }
-
-  private func start(
-    _ preparation: SegmentPreparation<SimulatedDirectory>, _ replica: SimulatedMember<Machine>,
-    _ process: MemberProcess<Machine>
-  ) {
-    replica.disk.begin(at: now)
-    begin(.segment, .segment(try? preparation.run()), replica, process)
-  }
-
-  private func start(
-    _ reading: SnapshotReading<SimulatedDirectory, Watched<Machine>>,
-    _ replica: SimulatedMember<Machine>, _ process: MemberProcess<Machine>
-  ) {
-    replica.disk.begin(at: now)
-    begin(.reading, .reading(reading.run()), replica, process)
-  }
-
-  private func begin(
-    _ job: MemberProcess<Machine>.Job, _ work: MemberProcess<Machine>.Work,
-    _ replica: SimulatedMember<Machine>,
-    _ process: MemberProcess<Machine>
-  ) {
-    process.jobs[job] = work
-    let end = max(replica.disk.time, now + .microseconds(1))
-    queue.add(.ended(replica.id, process: process.number, job), at: end)
   }
 }
