@@ -10,7 +10,7 @@ package struct ChangeHistory: Sendable {
     var commandCount = 0
     var encodedSize = ByteCount.zero
     var content = Content.none
-    var summary = ChangeSummary.nothing
+    var summary = KeptSummary.whole(.nothing)
   }
 
   /// Short, because every write fills a slot that has left the processor's cache. An offset says
@@ -66,7 +66,7 @@ package struct ChangeHistory: Sendable {
     guard makeRoom(at: index, commands: commands, size: encodedSize, summary.size) else { return }
     slots[slot(at: count)] = Slot(
       index: index, proposedAt: change.proposedAt, commandCount: commands, encodedSize: encodedSize,
-      content: .decoded(change), summary: summary)
+      content: .decoded(change), summary: .whole(summary))
     count += 1
   }
 
@@ -76,7 +76,8 @@ package struct ChangeHistory: Sendable {
     _ change: UnsafePointer<Change>, as encodedBatch: [UInt8], proposedAt: WallTime
   ) {
     let (index, commands) = (change.pointee.index, change.pointee.batch.commands.count)
-    let (size, summary) = (ByteCount(encodedBatch.count), change.pointee.summary)
+    let size = ByteCount(encodedBatch.count)
+    let summary = KeptSummary(change.pointee.summary, of: encodedBatch)
     guard makeRoom(at: index, commands: commands, size: size, summary.size) else { return }
     let offset = batches.append(encodedBatch)
     let content: Content =
@@ -110,7 +111,7 @@ package struct ChangeHistory: Sendable {
     from index: LogIndex, limit: Int
   ) throws(ClusterError) -> [(index: LogIndex, summary: ChangeSummary, size: ByteCount)] {
     try places(from: index).prefix(limit).map {
-      (slots[slot(at: $0)].index, slots[slot(at: $0)].summary, slots[slot(at: $0)].encodedSize)
+      (slots[slot(at: $0)].index, summary(in: slots[slot(at: $0)]), slots[slot(at: $0)].encodedSize)
     }
   }
 
@@ -129,7 +130,7 @@ package struct ChangeHistory: Sendable {
     func encoded(_ offset: Int, _ outcome: BatchOutcome) -> KeptChange {
       let change = Change(
         at: slot.index, batch: CommandBatch([]), outcome: outcome, proposedAt: slot.proposedAt,
-        summary: slot.summary)
+        summary: summary(in: slot))
       let bytes = batches[offset..<offset + slot.encodedSize.bytes]
       return KeptChange(change: change, encodedBatch: bytes, size: slot.encodedSize)
     }
@@ -143,6 +144,15 @@ package struct ChangeHistory: Sendable {
     case .encoded(let offset, let outcome): return encoded(offset, outcome)
     case .decoded(let change):
       return KeptChange(change: change, encodedBatch: nil, size: slot.encodedSize)
+    }
+  }
+
+  private func summary(in slot: Slot) -> ChangeSummary {
+    switch slot.content {
+    case .none: preconditionFailure("the change at \(slot.index) was dropped")
+    case .done(let offset, _, _), .encoded(let offset, _):
+      slot.summary.summary(at: offset, in: batches)
+    case .decoded(let change): change.summary
     }
   }
 
@@ -178,7 +188,7 @@ package struct ChangeHistory: Sendable {
     case .none: preconditionFailure("no change at \(head)")
     }
     slots[head].content = .none
-    summarySize -= exchange(&slots[head].summary, with: .nothing).size
+    summarySize -= exchange(&slots[head].summary, with: .whole(.nothing)).size
     commandCount -= slots[head].commandCount
     size -= slots[head].encodedSize
     start = slots[head].index.next
