@@ -22,7 +22,22 @@ struct ListingTests {
     }
   }
 
-  @Test("Nor does a loop over a keyspace", arguments: PlaneKind.allCases)
+  @Test("A loop gets all entries before an invalid one, in order", arguments: PlaneKind.allCases)
+  func invalid(on kind: PlaneKind) async throws {
+    try await kind.run { tested in
+      try await tested.plane.atomically { edit in
+        for number in 100..<500 { try edit.put(number, at: "\(number)", in: numbers) }
+        try edit.put("no number", at: "450", in: Keyspace<String>("n/"))
+      }
+      var seen: [Int] = []
+      await #expect(throws: ClusterError.self) {
+        for try await entry in tested.plane.list(numbers) { seen.append(entry.value) }
+      }
+      #expect(seen == Array(100..<450))
+    }
+  }
+
+  @Test("A loop over a keyspace does not see the writes meanwhile", arguments: PlaneKind.allCases)
   func loop(on kind: PlaneKind) async throws {
     try await kind.run { tested in
       let texts = Keyspace<String>("t/")

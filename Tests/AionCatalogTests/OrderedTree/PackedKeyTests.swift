@@ -25,7 +25,7 @@ struct PackedKeyTests {
   /// Keys share prefixes that end before, at and after the bytes of a bound, begin with each other,
   /// and have zeros at their ends.
   private func key(using generator: inout SplitMix64) -> MetadataKey {
-    let shared = [0, 3, 27, 28, 1_000].randomElement(using: &generator) ?? 0
+    let shared = [0, 3, 35, 36, 1_000].randomElement(using: &generator) ?? 0
     let rest = (0..<Int.random(in: 1...6, using: &generator)).map { _ -> UInt8 in
       [0, 7, 8, 255].randomElement(using: &generator) ?? 0
     }
@@ -100,6 +100,24 @@ struct PackedKeyTests {
     #expect(page.entries.map(\.key) == expected)
     #expect(page.entries.map(\.value) == expected)
     #expect(page.next == expected.last)
+  }
+
+  @Test("when a value is overwritten in its place, beside a state that has the old one")
+  mutating func overwriting() throws {
+    let keys = (100..<300).map { MetadataKey(database: .cluster, bytes: Array("k/\($0)".utf8)) }
+    var earlier = (state.snapshot, model)
+    for round: UInt8 in 0..<4 {
+      for (place, key) in keys.enumerated() {
+        // Lengths stay the same, or change only outside the leaf.
+        let length = [0, 40, 193 + Int(round), round.isMultiple(of: 2) ? 0 : 500][place % 4]
+        let value = [UInt8](repeating: round, count: length)
+        try apply(.putMetadata(key.bytes, value: value))
+        model[key] = (value, state.snapshot.applied)
+      }
+      try expect(state.snapshot, toHave: model, "round \(round)")
+      try expect(earlier.0, toHave: earlier.1, "before round \(round)")
+      earlier = (state.snapshot, model)
+    }
   }
 
   @Test("when thousands are deleted at once, by the sums of their leaves")

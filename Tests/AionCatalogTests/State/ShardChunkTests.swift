@@ -10,7 +10,7 @@ struct ShardChunkTests {
     arguments: [1, 300, 9_000])
   func readAhead(limit: Int) throws {
     let snapshot = try state(shards: 700)
-    var readers = [ShardChunkReader(), ShardChunkReader()]
+    var readers = [ChunkReader(), ChunkReader()]
     var (ahead, alone) = (SnapshotDecoder(), SnapshotDecoder())
     var encoder = SnapshotEncoder(snapshot)
     var writer = WireWriter()
@@ -18,8 +18,8 @@ struct ShardChunkTests {
     while encoder.fill(&writer, upTo: limit) {
       let chunk = writer.take()
       let shards = readers[chunks % 2].read(chunk)
-      try ahead.read(chunk, shards: shards)
-      try alone.read(chunk, shards: nil)
+      try ahead.read(chunk, as: shards)
+      try alone.read(chunk, as: nil)
       chunks += 1
       if shards != nil { shardChunks += 1 }
     }
@@ -108,7 +108,7 @@ struct ShardChunkTests {
   @Test("Other bytes are left to the decoder, which accepts or refuses them as ever")
   func otherBytes() throws {
     let valid = shard(7) + shard(8)
-    #expect(ShardChunkReader.accepts(valid))
+    #expect(ChunkReader.accepts(valid))
     let others: [String: [UInt8]] = [
       "out of order": shard(8) + shard(7),
       "twice": shard(7) + shard(7),
@@ -135,7 +135,7 @@ struct ShardChunkTests {
       "a longer length": longerLength,
     ]
     for (name, bytes) in others {
-      #expect(!ShardChunkReader.accepts(bytes), "\(name)")
+      #expect(!ChunkReader.accepts(bytes), "\(name)")
       #expect(outcome(of: bytes, isReadAhead: true) == outcome(of: bytes, isReadAhead: false))
     }
   }
@@ -199,16 +199,16 @@ struct ShardChunkTests {
     Result { () throws(WireError) in
       var decoder = SnapshotDecoder()
       try decoder.read(ClusterSnapshot().encoded())
-      if isReadAhead { try decoder.read(chunk) } else { try decoder.read(chunk, shards: nil) }
+      if isReadAhead { try decoder.read(chunk) } else { try decoder.read(chunk, as: nil) }
       let snapshot = try decoder.finish(appliedThrough: 1)
       return snapshot.encoded() + "\(snapshot.digest)".utf8
     }
   }
 }
 
-extension ShardChunkReader {
+extension ChunkReader {
   fileprivate static func accepts(_ chunk: [UInt8]) -> Bool {
-    var reader = ShardChunkReader()
+    var reader = ChunkReader()
     return reader.read(chunk) != nil
   }
 }

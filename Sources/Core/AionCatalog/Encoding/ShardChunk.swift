@@ -1,10 +1,7 @@
 import AionModel
 import AionWire
 
-/// A decoded chunk of a snapshot that has only shards, as most chunks of a large snapshot do.
-///
-/// Decoding it needs nothing of the chunks before it, so several threads can decode one each.
-/// `SnapshotDecoder` then appends them in their order.
+/// A `PlainChunk` of shards.
 package struct ShardChunk: Sendable {
   /// In ascending order of their keys.
   let shards: [ShardTree.Element]
@@ -14,11 +11,8 @@ package struct ShardChunk: Sendable {
   let replicaCounts: [(node: NodeID, counts: ReplicaCounts)]
 }
 
-/// Decodes chunks of a snapshot to `ShardChunk`s. Each thread needs its own.
-///
-/// It accepts only the exact bytes that `SnapshotEncoder` writes for valid shards. So it computes
-/// the digest from these bytes, and need not encode the shards again.
-package struct ShardChunkReader: Sendable {
+/// The part of a `ChunkReader` that knows shards.
+struct ShardChunkReader: Sendable {
   var names = NodeNames()
   /// The replicas in the current chunk, by the number of the node's name.
   private var counts: [ReplicaCounts] = []
@@ -27,11 +21,7 @@ package struct ShardChunkReader: Sendable {
   /// The number of replicas of the last shard. The next one usually has as many.
   private var width = 0
 
-  package init() {}
-
-  /// - Returns: nil for every other chunk, valid or not. `SnapshotDecoder.read` decodes it, or
-  ///   reports the error.
-  package mutating func read(_ chunk: [UInt8]) -> ShardChunk? {
+  mutating func read(_ chunk: [UInt8]) -> ShardChunk? {
     defer { forgetCounts() }
     return chunk.withUnsafeBytes { try? readShards($0) }
   }

@@ -27,7 +27,7 @@ package struct SnapshotDecoder: Sendable {
   private var hasCounters = false
   /// The builders of the trees, by field number.
   private var builders: [UInt32: any Sendable] = [:]
-  private var shardChunks = ShardChunkReader()
+  private var chunks = ChunkReader()
   private var scratch = WireWriter(reservingCapacity: 512)
 
   /// A decoder for one snapshot.
@@ -35,15 +35,16 @@ package struct SnapshotDecoder: Sendable {
 
   /// Decodes complete records. After an error the decoder cannot be used any more.
   package mutating func read(_ chunk: [UInt8]) throws(WireError) {
-    try read(chunk, shards: kept == .nothing ? nil : shardChunks.read(chunk))
+    try read(chunk, as: chunks.read(chunk))
   }
 
   /// Decodes a chunk.
   ///
-  /// - Parameter shards: The result of a `ShardChunkReader`, which may have read this chunk on
-  ///   another thread.
-  package mutating func read(_ chunk: [UInt8], shards: ShardChunk?) throws(WireError) {
-    if let shards, append(shards) { return }
+  /// - Parameter plain: The result of a `ChunkReader`, which may have read this chunk on another
+  ///   thread.
+  package mutating func read(_ chunk: [UInt8], as plain: PlainChunk?) throws(WireError) {
+    if case .shards(let shards) = plain, append(shards) { return }
+    if case .keys(let keys) = plain, append(keys) { return }
     try WireReader.reading(chunk) { reader throws(WireError) in try read(&reader) }
   }
 
@@ -65,6 +66,10 @@ package struct SnapshotDecoder: Sendable {
   /// - Returns: false if the first shard is not above the last one before it. Nothing is appended
   ///   then.
   private mutating func append(_ chunk: ShardChunk) -> Bool {
+    guard kept.includes(ShardDescriptor.kind) else {
+      snapshot.recordDigest.add(chunk.digest)
+      return true
+    }
     var builder = takeBuilder(of: ShardDescriptor.self)
     defer { builders[ShardDescriptor.kind.field] = builder }
     for (key, row) in chunk.shards {
@@ -74,6 +79,21 @@ package struct SnapshotDecoder: Sendable {
       snapshot.setCounts(snapshot.replicaCounts(on: node) + counts, on: node)
     }
     snapshot.recordDigest.add(chunk.digest)
+    return true
+  }
+
+  /// The same for keys. It also returns false for values that may be shared with `former`.
+  private mutating func append(_ chunk: KeyChunk) -> Bool {
+    guard former == nil || !chunk.hasLargeValues else { return false }
+    if kept.includes(MetadataRecord.kind) {
+      var builder = takeBuilder(of: MetadataRecord.self)
+      defer { builders[MetadataRecord.kind.field] = builder }
+      for leaf in chunk.leaves {
+        guard builder.append(leaf) else { return false }
+      }
+      for (database, length) in chunk.lengths { snapshot.countKeys(length, of: database) }
+    }
+    for leaf in chunk.leaves { snapshot.recordDigest.add(leaf.totals.digest) }
     return true
   }
 
@@ -133,7 +153,7 @@ package struct SnapshotDecoder: Sendable {
     let known = former?[keyPath: Record.tree]
     while let field = next {
       var nested = try reader.message(field)
-      var record = try Record(from: &nested, names: &shardChunks.names)
+      var record = try Record(from: &nested, names: &chunks.shards.names)
       let hash = record.hash(using: &scratch)
       if Record.Leaf.self == KeyLeaf.self, scratch.count > KeyLeaf.longestPackedValue,
         let same = known?[record.key], same.hash == hash

@@ -21,7 +21,7 @@ package struct ArrayLeaf<Key: Comparable & Sendable, Value: Sendable>: TreeLeaf 
   @inlinable
   package var count: Int { entries.count }
 
-  @inlinable
+  @inlinable @inline(__always)
   package func search(_ key: Key) -> (place: Int, isFound: Bool) {
     entries.withUnsafeBufferPointer { entries in
       var (low, high) = (0, entries.count)

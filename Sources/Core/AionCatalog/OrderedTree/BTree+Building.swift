@@ -31,12 +31,21 @@ extension BTree {
       return true
     }
 
+    /// The same for a whole leaf, which must not be empty.
+    @inlinable
+    mutating func append(_ leaf: Leaf) -> Bool {
+      if let last, !(last < leaf.key(at: 0)) { return false }
+      closeLeaf()
+      add(leaf)
+      last = leaf.key(at: leaf.count - 1)
+      return true
+    }
+
     @inlinable
     package mutating func finish() -> BTree {
       var tree = BTree()
-      guard !entries.isEmpty else { return tree }
       closeLeaf()
-      balanceTail(of: &leaves)
+      guard !leaves.isEmpty else { return tree }
       var level = leaves
       while level.count > 1 { level = Self.parents(of: level) }
       tree.root = level[0].node
@@ -52,19 +61,21 @@ extension BTree {
 
     @inlinable
     mutating func closeLeaf() {
-      leaves.append(Child(node: Node(leaf: Leaf(entries))))
+      guard !entries.isEmpty else { return }
+      add(Leaf(entries))
       entries = []
       entries.reserveCapacity(Self.fill)
     }
 
+    /// Merges it with the leaf before, if one of them is too small.
     @inlinable
-    func balanceTail(of leaves: inout [Child]) {
-      guard let short = leaves.last, leaves.count > 1, short.count < Node.minimumEntries
-      else { return }
-      leaves.removeLast()
-      var joined = leaves.removeLast().node
-      let upper = joined.absorb(short.node)
-      leaves.append(Child(node: joined))
+    mutating func add(_ leaf: Leaf) {
+      let node = Node(leaf: leaf)
+      guard var joined = leaves.last?.node, joined.isTooSmall || node.isTooSmall else {
+        return leaves.append(Child(node: node))
+      }
+      let upper = joined.absorb(node)
+      leaves[leaves.count - 1] = Child(node: joined)
       if let upper { leaves.append(upper) }
     }
 

@@ -24,7 +24,7 @@ package struct BTree<Leaf: TreeLeaf>: Sendable {
   @inlinable
   package var count: Int { root.count }
   @inlinable
-  package var isEmpty: Bool { root.count == 0 }
+  package var isEmpty: Bool { root.isLeaf && root.leaf.count == 0 }
 
   @inlinable
   package subscript(key: Key) -> Value? {

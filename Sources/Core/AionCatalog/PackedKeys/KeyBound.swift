@@ -3,14 +3,14 @@ import AionModel
 /// A key in an inner node of a `KeyTree`.
 ///
 /// The bytes of a key are on the heap, so each comparison of a search would miss the cache. A bound
-/// has the database and the first 28 bytes in the node itself, as big-endian numbers. The key is
+/// has the database and the first 36 bytes in the node itself, as big-endian numbers. The key is
 /// read only if those are equal.
 package struct KeyBound: Comparable, Sendable {
-  private let start: (UInt64, UInt64, UInt64, UInt64)
-  let key: MetadataKey
+  private let start: (UInt64, UInt64, UInt64, UInt64, UInt64)
+  private let bytes: [UInt8]
 
   init(_ key: MetadataKey) {
-    self.key = key
+    bytes = key.bytes
     start = key.bytes.withUnsafeBytes { bytes in
       // A key that ends earlier is filled up with zeros, which sort first.
       func word(_ offset: Int) -> UInt64 {
@@ -23,14 +23,22 @@ package struct KeyBound: Comparable, Sendable {
         }
         return word
       }
-      return (UInt64(key.database.rawValue) << 32 | word(0) >> 32, word(4), word(12), word(20))
+      let first = UInt64(key.database.rawValue) << 32 | word(0) >> 32
+      return (first, word(4), word(12), word(20), word(28))
     }
   }
+
+  var key: MetadataKey { MetadataKey(database: DatabaseID(UInt32(start.0 >> 32)), bytes: bytes) }
 
   package static func == (left: Self, right: Self) -> Bool { left.key == right.key }
 
   @inline(__always)
   package static func < (left: Self, right: Self) -> Bool {
-    left.start == right.start ? left.key < right.key : left.start < right.start
+    if left.start.0 != right.start.0 { return left.start.0 < right.start.0 }
+    if left.start.1 != right.start.1 { return left.start.1 < right.start.1 }
+    if left.start.2 != right.start.2 { return left.start.2 < right.start.2 }
+    if left.start.3 != right.start.3 { return left.start.3 < right.start.3 }
+    if left.start.4 != right.start.4 { return left.start.4 < right.start.4 }
+    return left.key < right.key
   }
 }

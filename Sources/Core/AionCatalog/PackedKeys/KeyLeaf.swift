@@ -17,7 +17,7 @@ package struct KeyLeaf: TreeLeaf {
   /// such value, and then this array is empty.
   private var outside: [[UInt8]]
 
-  private init(_ records: PackedRecords, outside: [[UInt8]]) {
+  init(_ records: PackedRecords, outside: [[UInt8]]) {
     self.records = records
     self.outside = outside.allSatisfy(\.isEmpty) ? [] : outside
   }
@@ -41,6 +41,13 @@ package struct KeyLeaf: TreeLeaf {
   func index(at place: Int) -> LogIndex { records.head(at: place).index }
 
   func value(at place: Int) -> [UInt8] { largeValue(at: place) ?? records.value(at: place) }
+
+  /// As `PackedRecords.read`. A large value is not read.
+  func read(
+    at place: Int, key: inout [UInt8], value: inout [UInt8], omitsValue: Bool
+  ) -> PackedRecords.Head {
+    records.read(at: place, key: &key, value: &value, omitsValue: omitsValue)
+  }
 
   /// Nil for a value that is packed.
   func largeValue(at place: Int) -> [UInt8]? {
@@ -111,13 +118,20 @@ extension KeyLeaf {
       outside: allOutside + upper.allOutside)
   }
 
+  /// - Parameter value: If it replaces a record, it has the key of that.
   private mutating func replace(_ places: Range<Int>, with value: Value?) {
     if !outside.isEmpty || value.map(Self.isLarge) == true {
       if outside.isEmpty { outside = allOutside }
       outside.replaceSubrange(places, with: value.map { [Self.outside($0)] } ?? [])
       if outside.allSatisfy(\.isEmpty) { outside = [] }
     }
-    records = records.replacing(places, with: value.map(Self.packed))
+    let new = value.map(Self.packed)
+    if let new, places.count == 1,
+      records.overwrite(at: places.lowerBound, with: new.head, value: new.value)
+    {
+      return
+    }
+    records = records.replacing(places, with: new)
   }
 
   private var allOutside: [[UInt8]] {

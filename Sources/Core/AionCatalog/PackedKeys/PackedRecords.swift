@@ -1,23 +1,3 @@
-// The bytes of a leaf of keys. They exist only in memory, so numbers have the machine's byte order.
-//
-//   size  the leaf
-//     16  the sum of the records' hashes
-//      4  the sum of their lengths, as the room for metadata counts them
-//      2  their number
-//      2  the length of the prefix
-//         the prefix, with which all keys begin
-//   4 × n where each record ends, counted from the start of the first
-//         the records
-//
-//   size  a record
-//     16  its hash
-//      8  its log index
-//      4  its database
-//      4  its length, as above
-//      2  the length of its key without the prefix
-//         that part of its key
-//         its value; nothing for a value that is kept outside
-
 import AionModel
 import AionWire
 
@@ -25,17 +5,17 @@ import AionWire
 ///
 /// A million keys as objects take 250 MiB, and each comparison of a search misses the cache. Packed
 /// they take about their own bytes, and a search stays within a few kilobytes. All unsafe code for
-/// that is here. No function changes a buffer: each change makes a new one of the exact size, so
-/// there is no slack, and a snapshot of the state keeps the old one.
+/// that is in this type. A change of size makes a new buffer, so there is no slack. A snapshot of
+/// the state keeps the old one.
 struct PackedRecords: Sendable {
   typealias Bytes = UnsafeRawBufferPointer
 
   /// A record whose bytes are borrowed. Its key is `prefix` and then `suffix`.
-  private struct Record {
+  struct Record {
     let head: Head
     let prefix: Bytes
     let suffix: Bytes
-    let value: Bytes
+    var value: Bytes
 
     var keyLength: Int { prefix.count + suffix.count }
   }
@@ -48,11 +28,11 @@ struct PackedRecords: Sendable {
     let length: Int
   }
 
-  private static let headerSize = 24
-  private static let headSize = 34
+  static let headerSize = 24
+  static let headSize = 34
 
   /// Empty if there is no record.
-  private let bytes: [UInt8]
+  private var bytes: [UInt8]
 
   init() { bytes = [] }
 
@@ -73,7 +53,27 @@ struct PackedRecords: Sendable {
   func key(at place: Int) -> MetadataKey {
     reading { leaf in
       let record = leaf[place]
-      return MetadataKey(database: record.head.database, bytes: Self.key(of: record))
+      var key: [UInt8] = []
+      key.reserveCapacity(record.keyLength)
+      key.add(record.prefix)
+      key.add(record.suffix)
+      return MetadataKey(database: record.head.database, bytes: key)
+    }
+  }
+
+  /// Replaces the contents of two arrays, and so allocates nothing if they have room.
+  func read(at place: Int, key: inout [UInt8], value: inout [UInt8], omitsValue: Bool) -> Head {
+    reading { leaf in
+      let record = leaf[place]
+      key.removeAll(keepingCapacity: true)
+      key.reserveCapacity(record.keyLength)
+      key.add(record.prefix)
+      key.add(record.suffix)
+      if !omitsValue {
+        value.removeAll(keepingCapacity: true)
+        value.add(record.value)
+      }
+      return record.head
     }
   }
 
@@ -89,24 +89,6 @@ struct PackedRecords: Sendable {
   private func reading<Result>(_ body: (Reader) -> Result) -> Result {
     precondition(!bytes.isEmpty, "an empty leaf has no record")
     return bytes.withUnsafeBytes { body(Reader($0)) }
-  }
-
-  private static func key(of record: Record) -> [UInt8] {
-    buffer(of: record.keyLength) { key in
-      key.put(contentsOf: record.prefix, at: 0)
-      key.put(contentsOf: record.suffix, at: record.prefix.count)
-    }
-  }
-
-  /// - Parameter fill: Must write every byte.
-  @inline(__always)
-  private static func buffer(
-    of size: Int, _ fill: (UnsafeMutableRawBufferPointer) -> Void
-  ) -> [UInt8] {
-    [UInt8](unsafeUninitializedCapacity: size) { buffer, count in
-      fill(UnsafeMutableRawBufferPointer(rebasing: UnsafeMutableRawBufferPointer(buffer)[..<size]))
-      count = size
-    }
   }
 }
 
@@ -134,6 +116,18 @@ extension PackedRecords {
         writer.append(head, key: key, value: value)
       }
     }
+  }
+
+  /// - Parameter records: At least one, each with its whole key as `suffix`.
+  init(_ records: [Record]) {
+    let (first, last) = (records[0], records[records.count - 1])
+    let shared = zip(first.suffix, last.suffix).prefix { $0 == $1 }.count
+    let prefix = Bytes(
+      rebasing: first.suffix[..<(first.head.database == last.head.database ? shared : 0)])
+    let size = records.reduce(0) { $0 + Self.headSize + $1.keyLength + $1.value.count }
+    self.init(
+      count: records.count, prefix: prefix, recordsSize: size - records.count * prefix.count
+    ) { writer in for record in records { writer.append(record) } }
   }
 
   /// The records at some places of one leaf, and then all of another.
@@ -166,6 +160,17 @@ extension PackedRecords {
     }
   }
 
+  /// Gives a key a new value of the length of its old one, within the buffer.
+  ///
+  /// - Returns: False for another length. Nothing is changed then.
+  mutating func overwrite(at place: Int, with head: Head, value: [UInt8]) -> Bool {
+    guard reading({ $0[place].value.count }) == value.count else { return false }
+    bytes.withUnsafeMutableBytes { buffer in
+      value.withUnsafeBytes { Writer.overwrite(at: place, in: buffer, with: head, value: $0) }
+    }
+    return true
+  }
+
   /// The same records without those at `places`, and with a new one there if one is given.
   func replacing(
     _ places: Range<Int>, with new: (head: Head, key: [UInt8], value: [UInt8])?
@@ -196,182 +201,20 @@ extension PackedRecords {
   }
 
   private init(count: Int, prefix: Bytes, recordsSize: Int, _ fill: (inout Writer) -> Void) {
-    bytes = Self.buffer(of: Self.headerSize + prefix.count + 4 * count + recordsSize) { buffer in
+    let size = Self.headerSize + prefix.count + 4 * count + recordsSize
+    bytes = [UInt8](unsafeUninitializedCapacity: size) { memory, filled in
+      let buffer = UnsafeMutableRawBufferPointer(start: memory.baseAddress, count: size)
       var writer = Writer(buffer, count: count, prefix: prefix)
       fill(&writer)
       writer.finish()
+      filled = size
     }
   }
 }
 
-// MARK: - The layout
-
-extension PackedRecords {
-  private struct Reader {
-    private let buffer: Bytes
-    let count: Int
-    let prefix: Bytes
-    private let endsStart: Int
-    private let recordsStart: Int
-
-    @inline(__always)
-    init(_ buffer: Bytes) {
-      self.buffer = buffer
-      count = Int(buffer.number(at: 20) as UInt16)
-      endsStart = headerSize + Int(buffer.number(at: 22) as UInt16)
-      prefix = Bytes(rebasing: buffer[headerSize..<endsStart])
-      recordsStart = endsStart + 4 * count
-    }
-
-    var digest: StateDigest { StateDigest(rawValue: buffer.number(at: 0)) }
-    var length: Int { Int(buffer.number(at: 16) as UInt32) }
-
-    /// Counted from the start of the first record. With `count`, it is the end of the last one.
-    @inline(__always)
-    func start(of place: Int) -> Int {
-      precondition(place >= 0 && place <= count, "a place outside its leaf")
-      return place == 0 ? 0 : Int(buffer.number(at: endsStart + 4 * (place - 1)) as UInt32)
-    }
-
-    @inline(__always)
-    func records(at places: Range<Int>) -> Bytes {
-      let (start, end) = (start(of: places.lowerBound), start(of: places.upperBound))
-      return Bytes(rebasing: buffer[recordsStart + start..<recordsStart + end])
-    }
-
-    @inline(__always)
-    subscript(place: Int) -> Record {
-      let bytes = records(at: place..<place + 1)
-      let keyEnd = headSize + Int(bytes.number(at: 32) as UInt16)
-      let head = Head(
-        hash: bytes.number(at: 0), index: LogIndex(bytes.number(at: 16) as UInt64),
-        database: DatabaseID(bytes.number(at: 24) as UInt32),
-        length: Int(bytes.number(at: 28) as UInt32))
-      return Record(
-        head: head, prefix: prefix, suffix: Bytes(rebasing: bytes[headSize..<keyEnd]),
-        value: Bytes(rebasing: bytes[keyEnd...]))
-    }
-
-    func isPrefix(of key: Bytes) -> Bool {
-      compareBytes(prefix, Bytes(rebasing: key.prefix(prefix.count))) == 0
-    }
-
-    func search(_ key: Bytes, in database: DatabaseID) -> (place: Int, isFound: Bool) {
-      let orderOfPrefix = compareBytes(prefix, Bytes(rebasing: key.prefix(prefix.count)))
-      let rest = Bytes(rebasing: key.dropFirst(prefix.count))
-      var (low, high) = (0, count)
-      while low < high {
-        let middle = (low + high) / 2
-        let record = self[middle]
-        let order =
-          record.head.database != database
-          ? (record.head.database < database ? -1 : 1)
-          : orderOfPrefix != 0 ? orderOfPrefix : compareBytes(record.suffix, rest)
-        if order == 0 { return (middle, true) }
-        if order < 0 { low = middle + 1 } else { high = middle }
-      }
-      return (low, false)
-    }
-  }
-
-  private struct Writer {
-    private let buffer: UnsafeMutableRawBufferPointer
-    private let prefixLength: Int
-    private let recordsStart: Int
-    /// Where the end of the next record is written, and where that record begins.
-    private var nextEnd: Int
-    private var offset: Int
-    private var digest = StateDigest.empty
-    private var length = 0
-
-    init(_ buffer: UnsafeMutableRawBufferPointer, count: Int, prefix: Bytes) {
-      self.buffer = buffer
-      buffer.put(UInt16(count), at: 20)
-      buffer.put(UInt16(prefix.count), at: 22)
-      buffer.put(contentsOf: prefix, at: headerSize)
-      prefixLength = prefix.count
-      nextEnd = headerSize + prefix.count
-      recordsStart = nextEnd + 4 * count
-      offset = recordsStart
-    }
-
-    mutating func append(_ head: Head, key: [UInt8], value: [UInt8]) {
-      key.withUnsafeBytes { key in
-        value.withUnsafeBytes { value in
-          append(Record(head: head, prefix: Bytes(start: nil, count: 0), suffix: key, value: value))
-        }
-      }
-    }
-
-    mutating func append(_ record: Record) {
-      buffer.put(record.head.hash, at: offset)
-      buffer.put(record.head.index.rawValue, at: offset + 16)
-      buffer.put(record.head.database.rawValue, at: offset + 24)
-      buffer.put(UInt32(record.head.length), at: offset + 28)
-      buffer.put(UInt16(record.keyLength - prefixLength), at: offset + 32)
-      offset += headSize
-      add(Bytes(rebasing: record.prefix.dropFirst(prefixLength)))
-      add(Bytes(rebasing: record.suffix.dropFirst(max(prefixLength - record.prefix.count, 0))))
-      add(record.value)
-      addEnd(offset - recordsStart)
-      digest.add(record.head.hash)
-      length += record.head.length
-    }
-
-    /// Copies records of a leaf with the same prefix as they are. It does not count them.
-    mutating func copy(_ places: Range<Int>, of old: Reader) {
-      let shift = offset - recordsStart - old.start(of: places.lowerBound)
-      for place in places { addEnd(old.start(of: place + 1) + shift) }
-      add(old.records(at: places))
-    }
-
-    mutating func count(all old: Reader, without places: Range<Int>) {
-      digest.add(old.digest)
-      length += old.length
-      for place in places {
-        digest.subtract(old[place].head.hash)
-        length -= old[place].head.length
-      }
-    }
-
-    func finish() {
-      precondition(nextEnd == recordsStart && offset == buffer.count, "a leaf is not filled")
-      buffer.put(digest.rawValue, at: 0)
-      buffer.put(UInt32(length), at: 16)
-    }
-
-    private mutating func add(_ bytes: Bytes) {
-      buffer.put(contentsOf: bytes, at: offset)
-      offset += bytes.count
-    }
-
-    @inline(__always)
-    private mutating func addEnd(_ end: Int) {
-      buffer.put(UInt32(truncatingIfNeeded: end), at: nextEnd)
-      nextEnd += 4
-    }
-  }
-}
-
-extension UnsafeRawBufferPointer {
+extension [UInt8] {
   @inline(__always)
-  fileprivate func number<Number: BitwiseCopyable>(at offset: Int) -> Number {
-    loadUnaligned(fromByteOffset: offset, as: Number.self)
-  }
-}
-
-// Writes are checked in optimised builds, too.
-extension UnsafeMutableRawBufferPointer {
-  @inline(__always)
-  fileprivate func put<Number: BitwiseCopyable>(_ number: Number, at offset: Int) {
-    precondition(offset + MemoryLayout<Number>.size <= count, "a write beyond a leaf")
-    storeBytes(of: number, toByteOffset: offset, as: Number.self)
-  }
-
-  @inline(__always)
-  fileprivate func put(contentsOf bytes: UnsafeRawBufferPointer, at offset: Int) {
-    precondition(offset + bytes.count <= count, "a write beyond a leaf")
-    guard let source = bytes.baseAddress, let start = baseAddress else { return }
-    (start + offset).copyMemory(from: source, byteCount: bytes.count)
+  fileprivate mutating func add(_ bytes: UnsafeRawBufferPointer) {
+    append(contentsOf: bytes.assumingMemoryBound(to: UInt8.self))
   }
 }

@@ -103,9 +103,12 @@ extension KeyExpiry {
 
 extension ClusterSnapshot {
   /// Nil for a key that stays, or does not exist.
-  package func expiry(of key: MetadataKey) -> KeyExpiry? {
-    expiries.isEmpty ? nil : expiries.read(key) { $0.record.expiry }
-  }
+  package func expiry(of key: MetadataKey) -> KeyExpiry? { expiries.expiry(of: key) }
+}
+
+extension BTree where Leaf == ArrayLeaf<MetadataKey, Digested<ExpiryRecord>> {
+  @inline(__always)
+  func expiry(of key: MetadataKey) -> KeyExpiry? { isEmpty ? nil : read(key) { $0.record.expiry } }
 }
 
 extension ClusterState {

@@ -38,7 +38,7 @@ extension HiddenKey {
 
   package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
     snapshot.countKeptKeys(record.length, of: record.entry.database)
-    return true
+    return record.isPossible
   }
 
   package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {

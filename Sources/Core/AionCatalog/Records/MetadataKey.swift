@@ -36,6 +36,16 @@ package struct MetadataKey: Hashable, Comparable, Sendable {
     if bytes.count > limit { throw Refusals.overLimit(("bytes of a \(noun)", bytes.count, limit)) }
   }
 
+  /// An array compares its bytes one by one.
+  package static func == (left: Self, right: Self) -> Bool {
+    guard left.database == right.database, left.bytes.count == right.bytes.count else {
+      return false
+    }
+    return left.bytes.withUnsafeBytes { own in
+      right.bytes.withUnsafeBytes { compareBytes(own, $0) == 0 }
+    }
+  }
+
   package static func < (left: Self, right: Self) -> Bool {
     guard left.database == right.database else { return left.database < right.database }
     return left.bytes.withUnsafeBytes { own in

@@ -19,6 +19,9 @@ package struct MetadataRecord: StateRecord {
   /// Its share of the room for metadata.
   package var length: Int { entry.key.count + entry.value.count + Self.overhead }
 
+  /// No command stores a longer key, and a leaf could not hold every one.
+  var isPossible: Bool { entry.key.count <= Limits.metadataKeyLength.bytes }
+
   /// About what an entry costs in memory besides its bytes.
   package static var overhead: Int { 128 }
 }
@@ -56,6 +59,14 @@ extension MetadataRecord {
     }
   }
 
+  package static func encode(
+    _ snapshot: ClusterSnapshot, from rank: Int, into writer: inout WireWriter, upTo limit: Int
+  ) -> Int {
+    var run = EntryRun(snapshot.metadataRecords.elements(fromRank: rank))
+    while writer.count < limit, let entry = run.next() { Self(entry).encodeField(into: &writer) }
+    return snapshot.metadataRecords.count - run.count
+  }
+
   package var title: String { key.words }
   package var words: String { "\(title): \(ByteCount(entry.value.count)), index \(entry.index)" }
 
@@ -70,7 +81,7 @@ extension MetadataRecord {
 
   package func addToIndexes(of snapshot: inout ClusterSnapshot) -> Bool {
     snapshot.countKeys(length, of: entry.database)
-    return true
+    return isPossible
   }
 
   package func removeFromIndexes(of snapshot: inout ClusterSnapshot) {
@@ -154,26 +165,14 @@ extension ClusterSnapshot {
   }
 
   /// The answer to a query, without a mark.
-  func page(of query: RangeQuery) -> MetadataPage {
-    var ranks = metadataRecords.elements(in: query.range).indices
-    var page = MetadataPage(entries: [], next: nil, index: applied)
+  package func page(of query: RangeQuery) -> MetadataPage {
+    var run = EntryRun(of: query, in: self)
+    run.budget = 1 << 20
+    var entries: [MetadataEntry] = []
     let limit = max(query.limit, 1)
-    page.entries.reserveCapacity(min(ranks.count, limit, 1_000))
-    var (leaf, place, length) = (KeyLeaf([]), 0, 0)
-    while let rank = query.isReversed ? ranks.popLast() : ranks.popFirst() {
-      guard page.entries.count < limit, length < 1 << 20 else {
-        page.next = page.entries.last?.key
-        break
-      }
-      place += query.isReversed ? -1 : 1
-      if !(0..<leaf.count).contains(place) { (leaf, place) = metadataRecords.root.leaf(at: rank) }
-      let (key, value) = (leaf.key(at: place), query.omitsValues ? [] : leaf.value(at: place))
-      length += key.bytes.count + value.count + MetadataRecord.overhead
-      page.entries.append(
-        MetadataEntry(
-          database: key.database, key: key.bytes, value: value, index: leaf.index(at: place),
-          expiry: expiry(of: key)))
-    }
-    return page
+    entries.reserveCapacity(min(run.count, limit, 1_000))
+    while entries.count < limit, let entry = run.next() { entries.append(entry) }
+    return MetadataPage(
+      entries: entries, next: run.count > 0 ? entries.last?.key : nil, index: applied)
   }
 }

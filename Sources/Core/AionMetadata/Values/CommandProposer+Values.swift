@@ -80,7 +80,7 @@ extension CommandProposer {
   public func list<Space: KeyspaceProtocol>(
     _ keyspace: Space
   ) -> some AsyncSequence<(key: Space.Key, value: Space.Value), ClusterError> & Sendable {
-    JoiningListing(of: keyspace, on: self)
+    KeyspaceListing(of: keyspace, on: self)
   }
 }
 

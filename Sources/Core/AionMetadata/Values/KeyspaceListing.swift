@@ -1,36 +1,69 @@
 import AionCatalog
 import AionModel
 
-/// Reads a keyspace a page at a time.
-struct KeyspaceListing<Space: KeyspaceProtocol>: AsyncSequence, AsyncIteratorProtocol, Sendable {
-  private let keyspace: Space
+/// The sequence that `plane.list` returns. It fetches a page at a time, and decodes a few entries
+/// ahead of the loop.
+///
+/// If the loop begins inside the closure of a transaction, it reads through that transaction, so
+/// that the commit checks the entries.
+struct KeyspaceListing<Entry: Sendable>: AsyncSequence, AsyncIteratorProtocol, Sendable {
+  private let listing: RangeListing<Entry>
+  private let type: any (Decodable & Sendable).Type
+  private let prefix: MetadataKey
   private let plane: any CommandProposer
+  private var hasBegun = false
+  /// Nil in a transaction.
   private var pages: PrefixPages?
-  private var entries: ArraySlice<MetadataEntry> = []
+  private var run = EntryRun([])
+  /// The decoded entries that the loop has yet to get, the next one last.
+  private var ready: [Entry] = []
+  /// That of the entry behind `ready`.
+  private var failure: ClusterError?
 
-  init(of keyspace: Space, on plane: some CommandProposer) {
-    self.keyspace = keyspace
+  /// The bytes that are decoded at once.
+  private static var stretch: Int { 16 << 10 }
+
+  init<Space: KeyspaceProtocol>(of keyspace: Space, on plane: some CommandProposer)
+  where Entry == (key: Space.Key, value: Space.Value) {
+    listing = keyspace.listing(of: RangeQuery(keyspace.storedRange))
+    type = Space.Value.self
+    prefix = keyspace._untyped.storedPrefix
     self.plane = plane
   }
 
   func makeAsyncIterator() -> Self { self }
 
-  mutating func next(
-    isolation actor: isolated (any Actor)?
-  ) async throws(ClusterError) -> Space.Entry? {
-    while true {
-      if entries.isEmpty { try await fetch(isolation: actor) }
-      guard let stored = entries.popFirst() else { return nil }
-      if let entry = try keyspace.entry(key: stored.key, value: stored.value) { return entry }
-    }
+  mutating func next(isolation actor: isolated (any Actor)?) async throws(ClusterError) -> Entry? {
+    if ready.isEmpty { try await refill(isolation: actor) }
+    return ready.popLast()
   }
 
   // Never inlined: the caller would copy the source of the pages for each entry.
   @inline(never)
-  private mutating func fetch(isolation _: isolated (any Actor)?) async throws(ClusterError) {
-    if pages == nil {
-      pages = try await PrefixPages(under: keyspace._untyped.storedPrefix, on: plane)
+  private mutating func refill(isolation actor: isolated (any Actor)?) async throws(ClusterError) {
+    if !hasBegun { try await begin(isolation: actor) }
+    while ready.isEmpty {
+      if let error = failure.take() { throw error }
+      if run.count == 0 {
+        guard let next = try await pages?.nextRun() else { return }
+        run = next
+      }
+      run.budget = Self.stretch
+      do { try listing.convert(&run, &ready, .max) } catch { failure = error }
     }
-    if let page = try await pages?.next() { entries = page[...] }
+    ready.reverse()
+  }
+
+  private mutating func begin(isolation _: isolated (any Actor)?) async throws(ClusterError) {
+    let joined = try await plane.enclosingAttempt?.join {
+      [listing, type] edit throws(ClusterError) in
+      try await edit.collect(listing, readAs: type)
+    }
+    if let joined {
+      ready = joined
+    } else {
+      pages = try await PrefixPages(under: prefix, on: plane)
+    }
+    hasBegun = true
   }
 }

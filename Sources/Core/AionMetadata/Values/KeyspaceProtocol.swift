@@ -30,6 +30,7 @@ extension KeyspaceProtocol {
   public typealias Entry = (key: Key, value: Value)
 
   /// Nil if it is skipped.
+  @inline(__always)
   func entry(key: [UInt8], value: [UInt8]) throws(ClusterError) -> Entry? {
     guard let own = try self.key(stored: key) else { return nil }
     let stored = MetadataKey(database: _untyped.database, bytes: key)
@@ -55,6 +56,7 @@ extension KeyspaceProtocol {
   package var storedRange: MetadataRange { MetadataRange(under: _untyped.storedPrefix) }
 
   /// Nil if it is skipped.
+  @inline(__always)
   func key(stored key: [UInt8]) throws(ClusterError) -> Key? {
     let keyspace = _untyped
     let text = String(key: key, from: keyspace.prefix.utf8.count)
@@ -75,8 +77,14 @@ extension KeyspaceProtocol {
   ) throws(ClusterError) -> RangeListing<Entry> {
     let query = RangeQuery(
       range(after: after, before: before), isReversed: reversed, limit: try checked(limit))
-    return RangeListing(of: query) { stored throws(ClusterError) in
-      try entry(key: stored.key, value: stored.value)
+    return listing(of: query)
+  }
+
+  func listing(of query: RangeQuery) -> RangeListing<Entry> {
+    RangeListing(of: query) { run, entries, limit throws(ClusterError) in
+      while entries.count < limit, let stored = run.next() {
+        if let entry = try entry(key: stored.key, value: stored.value) { entries.append(entry) }
+      }
     }
   }
 
@@ -86,14 +94,16 @@ extension KeyspaceProtocol {
     let query = RangeQuery(
       range(after: after, before: before), isReversed: reversed, limit: try checked(limit),
       omitsValues: true)
-    let listing = RangeListing(of: query) { stored throws(ClusterError) in
-      try key(stored: stored.key)
-    }
-    guard Self.self == Keyspace<Value>.self else { return listing }
     // Generic code takes several times as long for each key.
-    return listing.trying { [start = _untyped.prefix.utf8.count] entries in
-      // A cast of the array as such would convert each element.
-      String.keys(of: entries, from: start).flatMap { ($0 as Any) as? [Key] }
+    if Self.self == Keyspace<Value>.self,
+      let listing = _untyped.names(of: query) as? RangeListing<Key>
+    {
+      return listing
+    }
+    return RangeListing(of: query) { run, keys, limit throws(ClusterError) in
+      while keys.count < limit, let stored = run.next() {
+        if let key = try key(stored: stored.key) { keys.append(key) }
+      }
     }
   }
 
@@ -132,6 +142,20 @@ extension KeyspaceProtocol {
   }
 }
 
+extension Keyspace {
+  fileprivate func names(of query: RangeQuery) -> RangeListing<String> {
+    RangeListing(of: query) { [start = prefix.utf8.count] run, names, limit throws(ClusterError) in
+      while names.count < limit, let stored = run.next() {
+        if let name = String(key: stored.key, from: start) {
+          names.append(name)
+        } else if let name = try key(stored: stored.key) {
+          names.append(name)
+        }
+      }
+    }
+  }
+}
+
 extension KeyspaceProtocol where Value == Int {
   func addition(
     of amount: Int, to key: KeyArgument, atLeast least: Int?, atMost most: Int?, ttl: Duration?
@@ -147,19 +171,14 @@ extension KeyspaceProtocol where Value == Int {
 extension String {
   /// A stored key without its prefix; nil if that is no UTF-8.
   fileprivate init?(key: [UInt8], from start: Int) {
-    let rest = key.dropFirst(start)
-    // To validate takes three times as long, and ASCII needs none.
-    if rest.allSatisfy({ $0 < 0x80 }) {
-      self.init(decoding: rest, as: UTF8.self)
-    } else {
-      self.init(validating: rest, as: UTF8.self)
+    let text = key.withUnsafeBufferPointer { key in
+      let rest = UnsafeBufferPointer(rebasing: key.dropFirst(start))
+      // To validate takes three times as long, and ASCII needs none.
+      return rest.reduce(0, |) < 0x80
+        ? String(decoding: rest, as: UTF8.self) : String(validating: rest, as: UTF8.self)
     }
-  }
-
-  /// Nil if one of them is no UTF-8.
-  fileprivate static func keys(of entries: [MetadataEntry], from start: Int) -> [String]? {
-    let keys = entries.compactMap { String(key: $0.key, from: start) }
-    return keys.count == entries.count ? keys : nil
+    guard let text else { return nil }
+    self = text
   }
 }
 

@@ -25,7 +25,7 @@ package enum StoredJSON {
   package static func encode<Value: Encodable>(
     _ value: Value, at key: MetadataKey
   ) throws(ClusterError) -> [UInt8] {
-    do { return [UInt8](try encoder.encode(value)) } catch {
+    do { return try encoder.encode(value).withUnsafeBytes { [UInt8]($0) } } catch {
       throw Refusals.invalidValue("\(key.words) cannot store this \(Value.self): \(reason(error))")
     }
   }

@@ -53,7 +53,7 @@ extension Metadata {
           limit: limit.map { Int($0) } ?? .max, omitsValues: keysOnly)
         query.mark = try bounds.mark(isReversed: reversed)
         let entries = try await PageSource(plane, for: query.scope)
-          .collect(RangeListing(of: query) { $0 })
+          .collect(RangeListing(of: query))
         guard keysOnly else {
           return Metadata.sheet(of: entries, isCut: store.printing.format == .table)
         }

@@ -45,4 +45,12 @@ package struct PrefixPages: Sendable {
     }
     return page.entries
   }
+
+  /// As `next`, for a reader that need not have the entries in an array. A state gives all at once.
+  package mutating func nextRun() async throws(ClusterError) -> EntryRun? {
+    guard case .state(let state) = source else { return try await next().map(EntryRun.init) }
+    guard let asked = query.take() else { return nil }
+    try state.requireMetadata(in: prefix.database)
+    return EntryRun(of: RangeQuery(MetadataRange(under: prefix).after(asked.after)), in: state)
+  }
 }

@@ -1,0 +1,64 @@
+package import AionModel
+
+/// Consecutive entries of a listing, straight from a state, or from a page that was fetched.
+///
+/// A state keeps its keys packed, and to give each entry two arrays of its own would take longer
+/// than all the rest of a listing. So a run fills the same two arrays again and again. A reader
+/// that keeps an entry can do so as with any value: the run then makes new arrays.
+package struct EntryRun: Sequence, IteratorProtocol, Sendable {
+  /// `next` returns nil while this is used up. Each entry counts as it does in the room.
+  package var budget = Int.max
+
+  private var fetched: [MetadataEntry] = []
+  private var tree = KeyTree()
+  private var expiries = RecordTree<MetadataKey, ExpiryRecord>()
+  /// What is left, of `fetched` if that has any, and else of `tree`.
+  private var ranks: Range<Int>
+  private var isReversed = false
+  private var omitsValues = false
+  /// Those of the last entry.
+  private var leaf = KeyLeaf([])
+  private var place = 0
+  private var key: [UInt8] = []
+  private var value: [UInt8] = []
+
+  package init(_ entries: [MetadataEntry]) {
+    fetched = entries
+    ranks = entries.indices
+  }
+
+  /// Without the expiries.
+  init(_ elements: KeyTree.Elements) {
+    tree = elements.tree
+    ranks = elements.indices
+  }
+
+  /// All of the query's range, whatever its limit is.
+  init(of query: RangeQuery, in state: ClusterSnapshot) {
+    self.init(state.metadataRecords.elements(in: query.range))
+    expiries = state.expiries
+    isReversed = query.isReversed
+    omitsValues = query.omitsValues
+  }
+
+  /// The number of entries that are left.
+  package var count: Int { ranks.count }
+
+  package mutating func next() -> MetadataEntry? {
+    guard budget > 0, let rank = isReversed ? ranks.popLast() : ranks.popFirst() else { return nil }
+    let entry = fetched.isEmpty ? stored(at: rank) : fetched[rank]
+    budget -= entry.key.count + entry.value.count + MetadataRecord.overhead
+    return entry
+  }
+
+  @inline(__always)
+  private mutating func stored(at rank: Int) -> MetadataEntry {
+    place += isReversed ? -1 : 1
+    if !(0..<leaf.count).contains(place) { (leaf, place) = tree.root.leaf(at: rank) }
+    let head = leaf.read(at: place, key: &key, value: &value, omitsValue: omitsValues)
+    let large = omitsValues ? nil : leaf.largeValue(at: place)
+    return MetadataEntry(
+      database: head.database, key: key, value: large ?? value, index: head.index,
+      expiry: expiries.expiry(of: MetadataKey(database: head.database, bytes: key)))
+  }
+}
