@@ -50,7 +50,7 @@ extension ClusterSnapshot {
     try CountQuery(of: keyspace.range(after: after, before: before)).answer(from: self)
   }
 
-  fileprivate func value(of key: MetadataKey) throws(ClusterError) -> [UInt8]? {
+  func value(of key: MetadataKey) throws(ClusterError) -> [UInt8]? {
     try requireMetadata(in: key.database)
     return metadataValue(of: key)
   }

@@ -11,7 +11,14 @@ extension KeyReader {
     _ key: Space.KeyArgument, from keyspace: Space
   ) async throws(ClusterError) -> Space.Value? {
     let key = keyspace.storedKey(key)
-    return try keyspace.decoded(await source.value(of: key, readAs: Space.Value.self), at: key)
+    let type = Space.Value.self
+    // Without `source`, which would put the control plane into a new box.
+    let bytes =
+      switch _keys.way {
+      case .source(let source): try await source.value(of: key, readAs: type)
+      case .plane(let plane): try await PlaneKeys(plane: plane).value(of: key, readAs: type)
+      }
+    return try keyspace.decoded(bytes, at: key)
   }
 
   /// The values of up to 65,536 keys, in their order, with nil for a key that has none.

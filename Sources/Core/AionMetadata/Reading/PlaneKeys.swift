@@ -12,7 +12,12 @@ struct PlaneKeys: KeySource {
       edit throws(ClusterError) -> [UInt8]? in try await edit.value(of: key, readAs: type)
     }
     if let joined { return joined }
-    return try await plane.read(MetadataQuery(key: key)).entries.first?.value
+    guard plane._parts.ownFeed != nil else {
+      return try await plane.read(MetadataQuery(key: key)).entries.first?.value
+    }
+    return try await plane.read(.keys(.key(key))) { state throws(ClusterError) in
+      try state.value(of: key)
+    }
   }
 
   nonisolated(nonsending) func values(

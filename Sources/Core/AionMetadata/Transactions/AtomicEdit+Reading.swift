@@ -8,8 +8,13 @@ extension AtomicEdit: KeySource {
   nonisolated(nonsending) package func value(
     of key: MetadataKey, readAs type: any Decodable.Type
   ) async throws(ClusterError) -> [UInt8]? {
-    let known = try step { draft throws(ClusterError) in
+    let known = try attempt.step { draft, isReading throws(ClusterError) -> [UInt8]?? in
       try draft.requireReadable(key.database)
+      if let known = draft.value(of: key, readAs: type) { return known }
+      guard !isReading, let entry = source.heldEntry(at: key, after: draft.reads) else {
+        return nil
+      }
+      try draft.note(held: entry, at: key)
       return draft.value(of: key, readAs: type)
     }
     if let known { return known }

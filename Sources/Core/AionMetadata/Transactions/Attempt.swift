@@ -44,9 +44,17 @@ final class Attempt: Sendable {
   func step<Answer: Sendable>(
     _ body: (inout TransactionDraft) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
+    try step { draft, _ throws(ClusterError) in try body(&draft) }
+  }
+
+  /// The same, and tells `body` whether a read is in progress. If not, `body` may use the source.
+  func step<Answer: Sendable>(
+    _ body: (inout TransactionDraft, _ isReading: Bool) throws(ClusterError) -> Answer
+  ) throws(ClusterError) -> Answer {
     try state.withLock { state throws(ClusterError) in
       if let failure = state.failure { throw failure }
-      do throws(ClusterError) { return try body(&state.draft) } catch {
+      let isReading = state.waitingReads != nil
+      do throws(ClusterError) { return try body(&state.draft, isReading) } catch {
         state.failure = error
         throw error
       }

@@ -16,7 +16,12 @@ struct KeyedValues<Value> {
   func value(of key: MetadataKey) -> Value? { place(of: key).map { entries[$0].value } }
 
   mutating func set(_ key: MetadataKey, to value: Value) {
-    if let place = place(of: key) { return entries[place].value = value }
+    // Most keys are new, and then need to be hashed only once.
+    if let place = places.isEmpty ? place(of: key) : places.updateValue(entries.count, forKey: key)
+    {
+      if !places.isEmpty { places[key] = place }
+      return entries[place].value = value
+    }
     if entries.isEmpty { entries.reserveCapacity(4) }
     entries.append((key, value))
     indexNewEntries()

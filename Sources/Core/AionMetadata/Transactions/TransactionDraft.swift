@@ -133,6 +133,12 @@ extension TransactionDraft {
     }
   }
 
+  /// For a key of the state that has answered the earlier reads.
+  mutating func note(held entry: MetadataEntry?, at key: MetadataKey) throws(ClusterError) {
+    if entry?.expiry != nil { expiring.insert(key) }
+    try note(entry, at: key, checkedBy: StateCondition(.key(key, index: entry?.index ?? .zero)))
+  }
+
   private mutating func noteState(of answer: CheckedRead.Answer) {
     reads.checkedAt = answer.page.index
     level = answer.level

@@ -27,6 +27,15 @@ final class TransactionSource: @unchecked Sendable {
     func answer(to read: CheckedRead) throws(ClusterError) -> CheckedRead.Answer {
       try read.answer(from: snapshot)
     }
+
+    /// Nil if the read would be refused.
+    @inline(never)
+    func entry(at key: MetadataKey) -> MetadataEntry?? {
+      guard snapshot.hasMetadata(in: key.database), (try? key.check(as: "key")) != nil else {
+        return nil
+      }
+      return .some(snapshot.metadata(key.bytes, in: key.database))
+    }
   }
 
   let plane: any CommandProposer
@@ -84,6 +93,15 @@ final class TransactionSource: @unchecked Sendable {
 
   private func requireSettled(_ scope: ReadScope) throws(ClusterError) {
     if let unsettled, unsettled.footprint.affects(scope) { throw unsettled.reason }
+  }
+
+  /// A further read of one key in an embedded store, which has nothing to check or to wait for.
+  ///
+  /// - Returns: Nil if it needs `answer(to:isPinned:)`.
+  func heldEntry(at key: MetadataKey, after reads: CheckedRead) -> MetadataEntry?? {
+    guard client == nil, unsettled == nil, reads.checkedAt != nil, reads.steps.isEmpty, let state
+    else { return nil }
+    return state.entry(at: key)
   }
 
   /// - Parameter isPinned: Whether the member should answer from the state of the earlier reads.
@@ -163,7 +181,8 @@ final class TransactionSource: @unchecked Sendable {
     to read: CheckedRead, from state: HeldState
   ) throws(ClusterError) -> CheckedRead.Answer {
     do { return try state.answer(to: read) } catch {
-      throw client == nil ? error.forEmbedder : error
+      // A conflict has no advice to replace, and the transaction behind this one is waiting.
+      throw client == nil && !(Refusals.conditionFailed ~= error) ? error.forEmbedder : error
     }
   }
 
