@@ -21,9 +21,6 @@ final class Transaction {
   /// Nil until it has committed, and if it has written nothing.
   private(set) var index: LogIndex?
 
-  /// How long a closure may keep other transactions waiting for its turn. It needs a limit, because
-  /// the closure may be slow, or may itself wait for one of those transactions.
-  private static let longestTurn = Duration.seconds(1)
   /// After a conflict, the next attempt begins at once: rivals in other processes learn of their
   /// conflicts at the same time, so each has a fair chance. Only after this many conflicts does the
   /// transaction pause for a random time, so that fewer rivals collide.
@@ -72,13 +69,8 @@ final class Transaction {
   nonisolated(nonsending) private func outcome<Answer>(
     of body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer, in attempt: Attempt
   ) async -> Result<Answer, any Error> {
-    let timer = turn.map { turn in
-      Task.detached {
-        try await Task.sleep(for: Transaction.longestTurn)
-        turn.end(withSuccessors: true)
-      }
-    }
-    defer { timer?.cancel() }
+    turn?.beginClosure()
+    defer { turn?.endClosure() }
     let edit = AtomicEdit(of: attempt, on: source, isGuest: false)
     let enclosure = (Enclosure.current ?? Enclosure()).adding(attempt, on: source.identity)
     return await Enclosure.$current.withValue(enclosure) {

@@ -20,7 +20,13 @@ package final class Turn: @unchecked Sendable {
     /// The turns that claim ranges; usually none. A new turn without ranges is compared only with
     /// these, and finds its other rivals in `latest`.
     var withRanges: [Turn] = []
+    /// Whether a task looks for closures that take too long.
+    var isWatched = false
   }
+
+  /// How long a closure may keep other transactions waiting for its turn. It needs a limit, because
+  /// the closure may be slow, or may itself wait for one of those transactions.
+  private static let longestClosure = Duration.seconds(1)
 
   private static let register = Mutex(Register())
 
@@ -34,6 +40,8 @@ package final class Turn: @unchecked Sendable {
   private var successors: [Turn] = []
   private var waiter: CheckedContinuation<Void, Never>?
   private var hasEnded = false
+  /// Nil unless a closure runs in this turn.
+  private var closureStart: ContinuousClock.Instant?
 
   var isOver: Bool { Self.register.withLock { _ in hasEnded } }
 
@@ -118,5 +126,37 @@ package final class Turn: @unchecked Sendable {
       if next.blockers == 0, let waiter = next.waiter.take() { woken.append(waiter) }
     }
     return exchange(&successors, with: [])
+  }
+}
+
+// MARK: - Slow closures
+
+extension Turn {
+  /// If `endClosure` does not follow within `longestClosure`, this turn ends with all behind it.
+  func beginClosure() {
+    let now = ContinuousClock.now
+    let wasWatched = Self.register.withLock { register in
+      closureStart = now
+      return exchange(&register.isWatched, with: true)
+    }
+    // One task for all turns: a timer for each closure would cost more than most closures.
+    guard !wasWatched else { return }
+    Task.detached {
+      repeat { try await Task.sleep(for: Self.longestClosure / 10) } while Self.endSlowTurns()
+    }
+  }
+
+  func endClosure() { Self.register.withLock { _ in closureStart = nil } }
+
+  /// - Returns: Whether a closure was running.
+  private static func endSlowTurns() -> Bool {
+    let latest = ContinuousClock.now - longestClosure
+    let running = register.withLock { register in
+      let running = register.all.compactMap { turn in turn.closureStart.map { (turn, $0) } }
+      register.isWatched = !running.isEmpty
+      return running
+    }
+    for (turn, start) in running where start <= latest { turn.end(withSuccessors: true) }
+    return !running.isEmpty
   }
 }
