@@ -3,6 +3,17 @@ import Testing
 
 @Suite("Bytes as text")
 struct EscapedBytesTests {
+  @Test(
+    "A value is text if it is UTF-8 without NUL",
+    arguments: [
+      ([], ""), ([0x01, 0x7F], "\u{1}\u{7F}"), ([0x61, 0xC3, 0xB6], "aö"), ([0x61, 0], nil),
+      ([0x61, 0x80], nil),
+    ] as [([UInt8], String?)])
+  func plain(bytes: [UInt8], text: String?) {
+    #expect(bytes.plainText == text)
+    #expect(bytes.unlessText == (text == nil ? bytes : nil))
+  }
+
   @Test("Visible text stays, and anything else is escaped")
   func examples() {
     #expect(Array(#"größe\x"#.utf8).escaped == #"größe\\x"#)

@@ -12,6 +12,16 @@ struct JSONTests {
     try ParsedJSON(file: Array(text)).value.description
   }
 
+  @Test("A text is read as it was written, wherever its escapes stand")
+  func roundTrip() throws {
+    let pieces = ["", "a", "plain", "\"", "\\", "'", "\n", "\u{7F}", "é", "\u{202E}", "😀"]
+    for text in pieces.flatMap({ a in pieces.flatMap { b in pieces.map { a + b + $0 } } }) {
+      for escaping in [JSONEscaping.forTerminals, .asPostgres] {
+        #expect(try line(JSONValue.text(text).written(escaping: escaping)).value == .text(text))
+      }
+    }
+  }
+
   @Test("What a terminal obeys is escaped; for PostgreSQL only what JSON forbids")
   func escapes() {
     let text = "\"\\/\u{8}\u{C}\n\r\t\u{1B}\u{7F}\u{9B}\u{202E}é😀"

@@ -64,9 +64,11 @@ package struct LineReader: Sendable {
     if number == 1, line.starts(with: [0xFF, 0xFE]) || line.starts(with: [0xFE, 0xFF]) {
       throw TextFault(line: number, reason: .utf16)
     }
+    if line.allSatisfy({ $0 > 0 && $0 < 0x80 }) { return TextLine(number: number, bytes: line) }
     guard !line.contains(0) else { throw TextFault(line: number, reason: .nul) }
-    let isText = line.allSatisfy { $0 < 0x80 } || String(validating: line, as: UTF8.self) != nil
-    guard isText else { throw TextFault(line: number, reason: .notUTF8) }
+    guard String(validating: line, as: UTF8.self) != nil else {
+      throw TextFault(line: number, reason: .notUTF8)
+    }
     return TextLine(number: number, bytes: line)
   }
 }

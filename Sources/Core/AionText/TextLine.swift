@@ -29,6 +29,8 @@ package struct TextLine: Hashable, Sendable {
 
   /// Whether the line is empty, or a comment that begins with `#`.
   package var isRemark: Bool {
+    // Visible ASCII is no white space, so most lines need not be decoded.
+    if let byte = bytes.first, 0x21..<0x7F ~= byte { return byte == UInt8(ascii: "#") }
     let first = text.unicodeScalars.first { !$0.properties.isWhitespace }
     return first == nil || first == "#"
   }

@@ -72,8 +72,10 @@ extension [UInt8] {
 
   /// Nil if a backslash is followed by neither a backslash nor `xNN`.
   package init?(escaped text: String) {
-    self.init()
-    var rest = Array(text.utf8)[...]
+    self.init(text.utf8)
+    guard contains(UInt8(ascii: "\\")) else { return }
+    var rest = self[...]
+    self = []
     while let byte = rest.popFirst() {
       guard byte == UInt8(ascii: "\\") else {
         append(byte)

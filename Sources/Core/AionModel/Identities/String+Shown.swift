@@ -45,5 +45,8 @@ extension String {
   }
 
   /// True of most texts. A byte is a character then.
-  private var isPrintableASCII: Bool { utf8.allSatisfy { $0 >= 0x20 && $0 < 0x7F } }
+  private var isPrintableASCII: Bool {
+    var text = self
+    return text.withUTF8 { $0.allSatisfy { $0 >= 0x20 && $0 < 0x7F } }
+  }
 }

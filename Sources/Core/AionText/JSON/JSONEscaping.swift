@@ -11,20 +11,39 @@ package enum JSONEscaping: Sendable {
   func write(_ text: String, to bytes: inout [UInt8]) {
     bytes.append(UInt8(ascii: "\""))
     var text = text
-    let isPlain = text.withUTF8 { utf8 in
-      guard utf8.allSatisfy({ $0 >= 0x20 && $0 < 0x7F && $0 != 0x22 && $0 != 0x5C }) else {
-        return false
+    text.withUTF8 { utf8 in
+      var rest = utf8[...]
+      // Most of a text needs no escape, and is copied in runs.
+      while let end = rest.firstIndex(where: { !Self.isPlain($0) }) {
+        bytes.append(contentsOf: UnsafeBufferPointer(rebasing: rest[..<end]))
+        rest = rest[end...]
+        rest = rest.dropFirst(writeFirstScalar(of: rest, to: &bytes))
       }
-      bytes.append(contentsOf: utf8)
-      return true
-    }
-    if !isPlain {
-      for scalar in text.unicodeScalars {
-        if scalar == "\"" || scalar == "\\" { bytes.append(UInt8(ascii: "\\")) }
-        write(scalar, to: &bytes)
-      }
+      bytes.append(contentsOf: UnsafeBufferPointer(rebasing: rest))
     }
     bytes.append(UInt8(ascii: "\""))
+  }
+
+  private static func isPlain(_ byte: UInt8) -> Bool {
+    byte >= 0x20 && byte < 0x7F && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
+  }
+
+  /// - Returns: The number of its bytes in `utf8`.
+  private func writeFirstScalar(
+    of utf8: Slice<UnsafeBufferPointer<UInt8>>, to bytes: inout [UInt8]
+  ) -> Int {
+    if let sign = utf8.first, sign == UInt8(ascii: "\"") || sign == UInt8(ascii: "\\") {
+      bytes.append(UInt8(ascii: "\\"))
+      bytes.append(sign)
+      return 1
+    }
+    var iterator = utf8.makeIterator()
+    var parser = UTF8.ForwardParser()
+    guard case .valid(let encoded) = parser.parseScalar(from: &iterator) else {
+      preconditionFailure("a string is no UTF-8")
+    }
+    write(UTF8.decode(encoded), to: &bytes)
+    return encoded.count
   }
 
   fileprivate func write(_ scalar: Unicode.Scalar, to bytes: inout [UInt8]) {

@@ -144,12 +144,22 @@ extension JSONParser {
 extension JSONParser {
   private mutating func text() throws(JSONFault) -> String {
     let start = place
-    var text: [UInt8] = []
     place += 1
+    let plain = bytes[place...].prefix { Self.isPlain($0, between: bytes[start]) }
+    place = plain.endIndex
+    if peek == bytes[start] {
+      place += 1
+      return String(decoding: plain, as: UTF8.self)
+    }
+    var text: [UInt8] = []
+    // Enough for most texts, without taking much for each one of a long line.
+    text.reserveCapacity(plain.count + min(bytes.endIndex - place, 256))
+    text += plain
     while let byte = peek, byte != UInt8(ascii: "\n") {
       guard byte >= 0x20 else { throw fault("a control character in a text must be an escape") }
       place += 1
       if byte == bytes[start] {
+        if text.allSatisfy({ $0 < 0x80 }) { return String(decoding: text, as: UTF8.self) }
         if let string = String(validating: text, as: UTF8.self) { return string }
         throw fault("text that is not UTF-8", at: start)
       }
@@ -160,6 +170,11 @@ extension JSONParser {
       UTF8.encode(try escape()) { text.append($0) }
     }
     throw fault("the text that begins here has no end", at: start)
+  }
+
+  /// Whether the byte is ASCII, and stands for itself between these quotes.
+  private static func isPlain(_ byte: UInt8, between quote: UInt8) -> Bool {
+    byte >= 0x20 && byte < 0x80 && byte != quote && byte != UInt8(ascii: "\\")
   }
 
   /// The character that the bytes after a backslash stand for.
