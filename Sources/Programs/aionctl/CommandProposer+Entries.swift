@@ -6,52 +6,64 @@ extension CommandProposer {
   /// So many keys are read one by one. A page may have a megabyte of others.
   private static var fewKeys: Int { 64 }
 
-  /// The entries that these keys have. Only pages that begin at one of them are fetched, however
-  /// many other keys lie between.
+  /// The entries that these keys have, by their place in `keys`. Only pages that begin at one of
+  /// them are fetched, however many other keys lie between.
   func entries(
     at keys: [[UInt8]], in database: DatabaseID
-  ) async throws(ClusterError) -> [[UInt8]: MetadataEntry] {
-    var found: [[UInt8]: MetadataEntry] = [:]
+  ) async throws(ClusterError) -> [Int: MetadataEntry] {
+    var found: [Int: MetadataEntry] = [:]
     guard isServerClient else {
       let state = try await snapshot()
       try state.requireMetadata(in: database)
-      for key in keys { found[key] = state.metadata(key, in: database) }
+      for (place, key) in keys.enumerated() { found[place] = state.metadata(key, in: database) }
       return found
     }
-    try await read(keys.sorted { $0.lexicographicallyPrecedes($1) }, in: database, into: &found)
+    let places = keys.indices.sorted { keys[$0].sorts(before: keys[$1]) }
+    try await read(places[...], of: keys, in: database, into: &found)
     return found
   }
 
+  /// - Parameter places: In the order of their keys.
   private func read(
-    _ keys: [[UInt8]], in database: DatabaseID, into found: inout [[UInt8]: MetadataEntry]
+    _ places: ArraySlice<Int>, of keys: [[UInt8]], in database: DatabaseID,
+    into found: inout [Int: MetadataEntry]
   ) async throws(ClusterError) {
-    guard keys.count > Self.fewKeys, let first = keys.first, let last = keys.last else {
-      for key in keys { found[key] = try await metadata(key, in: database) }
+    guard places.count > Self.fewKeys, let first = places.first, let last = places.last else {
+      for place in places { found[place] = try await metadata(keys[place], in: database) }
       return
     }
-    let prefix = zip(first, last).prefix { $0 == $1 }.map(\.0)
-    do { try await list(keys, under: prefix, in: database, into: &found) } catch {
+    let prefix = MetadataKey(
+      database: database, bytes: zip(keys[first], keys[last]).prefix { $0 == $1 }.map(\.0))
+    do { try await list(places, of: keys, under: prefix, into: &found) } catch {
       guard error.isForbidden else { throw error }
       // The role keys may have several prefixes, and no right to what they have in common.
-      try await read(Array(keys[..<(keys.count / 2)]), in: database, into: &found)
-      try await read(Array(keys[(keys.count / 2)...]), in: database, into: &found)
+      try await read(places.prefix(places.count / 2), of: keys, in: database, into: &found)
+      try await read(places.dropFirst(places.count / 2), of: keys, in: database, into: &found)
     }
   }
 
   private func list(
-    _ keys: [[UInt8]], under prefix: [UInt8], in database: DatabaseID,
-    into found: inout [[UInt8]: MetadataEntry]
+    _ places: ArraySlice<Int>, of keys: [[UInt8]], under prefix: MetadataKey,
+    into found: inout [Int: MetadataEntry]
   ) async throws(ClusterError) {
-    var rest = keys[...]
+    var rest = places
     // A page begins above a key, so the first one is read by itself.
-    while let key = rest.popFirst() {
-      let page = try await ask(
-        MetadataQuery(prefix: MetadataKey(database: database, bytes: prefix), after: key))
-      found[key] = try await metadata(key, in: database)
-      let entries = Dictionary(page.entries.map { ($0.key, $0) }) { $1 }
-      while let next = rest.first, page.next?.lexicographicallyPrecedes(next) != true {
-        found[rest.removeFirst()] = entries[next]
+    while let first = rest.popFirst() {
+      let page = try await ask(MetadataQuery(prefix: prefix, after: keys[first]))
+      found[first] = try await metadata(keys[first], in: prefix.database)
+      var entries = page.entries[...]
+      while let place = rest.first, page.next?.sorts(before: keys[place]) != true {
+        rest.removeFirst()
+        while entries.first?.key.sorts(before: keys[place]) == true { entries.removeFirst() }
+        if let entry = entries.first, entry.key == keys[place] { found[place] = entry }
       }
     }
+  }
+}
+
+extension [UInt8] {
+  /// As `lexicographicallyPrecedes`, but it compares eight bytes at a time.
+  func sorts(before other: [UInt8]) -> Bool {
+    withUnsafeBytes { own in other.withUnsafeBytes { compareBytes(own, $0) < 0 } }
   }
 }

@@ -31,24 +31,41 @@ struct KeyWrites {
   /// Of keys and values, with 128 bytes for each entry.
   private static let batchLength = 4 << 20
 
-  private var batches: [[Command]] = []
-  private let growth: Int
+  private let database: DatabaseID
+  private let write: @Sendable (Int) -> Write
+  /// The numbers of the writes. The commands of a batch are made shortly before it is sent, because
+  /// all of them together would take several times the memory of their keys.
+  private var batches: [[Int]] = []
+  private var growth = 0
   private let count: Int
 
   var batchCount: Int { batches.count }
 
-  init(_ writes: [Write], in database: DatabaseID) {
-    growth = writes.reduce(0) { $0 + $1.growth }
-    count = writes.count
+  /// - Parameter write: Gives the write with a number below `count`, the same each time.
+  init(count: Int, in database: DatabaseID, write: @escaping @Sendable (Int) -> Write) {
+    self.count = count
+    self.database = database
+    self.write = write
+    var shrinking: [(number: Int, length: Int)] = []
+    var others: [(number: Int, length: Int)] = []
+    for number in 0..<count {
+      let one = write(number)
+      growth += one.growth
+      if one.growth < 0 {
+        shrinking.append((number, one.length))
+      } else {
+        others.append((number, one.length))
+      }
+    }
     var room = 0
     // Values that shrink go first, so that no step needs more room than the result.
-    for write in writes.filter({ $0.growth < 0 }) + writes.filter({ $0.growth >= 0 }) {
-      if room < write.length {
+    for (number, length) in [shrinking, others].joined() {
+      if room < length {
         batches.append([])
         room = Self.batchLength
       }
-      room -= write.length
-      batches[batches.count - 1].append(write.command(in: database))
+      room -= length
+      batches[batches.count - 1].append(number)
     }
   }
 
@@ -57,7 +74,10 @@ struct KeyWrites {
     // A single batch is refused as a whole.
     if batches.count > 1 { try await requireRoom(on: plane) }
     var written = 0
-    for batch in batches {
+    var batch = commands(ofBatch: 0)
+    for place in batches.indices {
+      // Only one batch is under way, so none is written after one that was refused.
+      async let next = commands(ofBatch: place + 1)
       do { _ = try await plane.propose(CommandBatch(batch)) } catch {
         guard written > 0 else { throw error }
         throw ExitCode.doneInPart(
@@ -65,7 +85,14 @@ struct KeyWrites {
       }
       written += batch.count
       if written < count { StandardError.print("aionctl: \(written) of \(count) keys") }
+      batch = await next
     }
+  }
+
+  /// None after the last batch.
+  private func commands(ofBatch place: Int) -> [Command] {
+    guard place < batches.count else { return [] }
+    return batches[place].map { write($0).command(in: database) }
   }
 
   private func requireRoom(on plane: any Plane) async throws {

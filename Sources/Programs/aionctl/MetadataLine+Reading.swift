@@ -27,7 +27,10 @@ extension MetadataLine {
     var reader = LineReader(longestLine: 7 * Limits.metadataValueLength.bytes)
     private(set) var lines: [MetadataLine] = []
     private(set) var fault: String?
-    private var numbers: [[UInt8]: Int] = [:]
+    /// The number of each of `lines` in the file, while the keys ascend.
+    private var numbers: [Int] = []
+    /// Empty while the keys ascend, as those of an export do: none of them can be there twice.
+    private var numbersByKey: [MetadataKey: Int] = [:]
     private var length = 0
 
     /// - Returns: false after a fault.
@@ -45,12 +48,26 @@ extension MetadataLine {
     private mutating func take(_ text: TextLine) throws(ClusterError) {
       guard !text.isRemark else { return }
       let line = try MetadataLine(text)
-      if let first = numbers.updateValue(text.number, forKey: line.key) {
+      if let first = note(line.key, inLine: text.number) {
         throw Refusals.invalidArgument("line \(first) has the same key")
       }
       length += line.length
       try require(length, atMost: Limits.largestMetadataRoom.bytes, "bytes of all metadata")
       lines.append(line)
+    }
+
+    /// - Returns: The number of an earlier line with this key.
+    private mutating func note(_ key: [UInt8], inLine number: Int) -> Int? {
+      if numbersByKey.isEmpty {
+        if lines.last?.key.sorts(before: key) != false {
+          numbers.append(number)
+          return nil
+        }
+        for (line, number) in zip(lines, numbers) {
+          numbersByKey[MetadataKey(database: .cluster, bytes: line.key)] = number
+        }
+      }
+      return numbersByKey.updateValue(number, forKey: MetadataKey(database: .cluster, bytes: key))
     }
   }
 
@@ -64,32 +81,38 @@ extension MetadataLine {
       Refusals.invalidArgument("\(reason); \(form)")
     }
     guard case .object(let members) = parsed.content else { throw refusal("it is no object") }
-    var texts: [String: String] = [:]
     let expiries = members.filter { $0.name == "expiry" }
     guard expiries.count <= 1 else { throw refusal(#""expiry" is given twice"#) }
     let expiry = try expiries.first.map { member throws(ClusterError) in try KeyExpiry(member.value)
     }
+    var escaped: String?
+    var text: String?
+    var base64: String?
     for member in members where member.name != "expiry" {
-      let name = JSONValue.text(String(member.name.prefix(64)))
-      guard ["key", "text", "base64"].contains(member.name) else {
-        throw refusal("\(name) is unknown")
+      var name: JSONValue { .text(String(member.name.prefix(64))) }
+      func take(into field: inout String?) throws(ClusterError) {
+        guard case .text(let given) = member.value.content else {
+          throw refusal("\(name) is no string")
+        }
+        guard field == nil else { throw refusal("\(name) is given twice") }
+        field = given
       }
-      guard case .text(let text) = member.value.content else {
-        throw refusal("\(name) is no string")
-      }
-      guard texts.updateValue(text, forKey: member.name) == nil else {
-        throw refusal("\(name) is given twice")
+      switch member.name {
+      case "key": try take(into: &escaped)
+      case "text": try take(into: &text)
+      case "base64": try take(into: &base64)
+      default: throw refusal("\(name) is unknown")
       }
     }
-    guard let escaped = texts["key"] else { throw refusal(#""key" is missing"#) }
-    guard let given = texts["text"] ?? texts["base64"] else {
-      throw refusal(#""text" or "base64" is missing"#)
+    guard let escaped else { throw refusal(#""key" is missing"#) }
+    guard let given = text ?? base64 else { throw refusal(#""text" or "base64" is missing"#) }
+    guard text == nil || base64 == nil else {
+      throw refusal(#""text" and "base64" are both given"#)
     }
-    guard texts.count == 2 else { throw refusal(#""text" and "base64" are both given"#) }
     guard let key = [UInt8](escaped: escaped) else {
       throw Refusals.invalidArgument(#"in a key, write a backslash as \\, and a byte as \xNN"#)
     }
-    guard let value = texts["text"] == nil ? Base64.decode(given) : Array(given.utf8) else {
+    guard let value = text == nil ? Base64.decode(given) : Array(given.utf8) else {
       throw Refusals.invalidArgument("the value is no base64 with padding")
     }
     try MetadataKey(database: .cluster, bytes: key).check(as: "key")

@@ -16,7 +16,12 @@ struct Printing: ParsableArguments {
 
   var format: Format { json ? .json : output }
 
-  func print(_ sheet: Sheet) { StandardOutput.print(text(of: sheet)) }
+  func print(_ sheet: Sheet) {
+    // As bytes, because a string and its line end would be two more copies of a long listing.
+    var bytes = format == .json ? sheet.jsonBytes : Array(sheet.table.utf8)
+    bytes.append(UInt8(ascii: "\n"))
+    StandardOutput.write(bytes)
+  }
 
   func text(of sheet: Sheet) -> String {
     switch format {

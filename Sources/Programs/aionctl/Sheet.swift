@@ -162,19 +162,26 @@ extension Sheet {
 
   /// A JSON array of objects on one line, with sorted keys. A value whose column has another name
   /// elsewhere stands under both.
-  var json: String {
+  var json: String { String(decoding: jsonBytes, as: UTF8.self) }
+
+  var jsonBytes: [UInt8] {
     let order = columns.enumerated().flatMap { place, column in
       [column, commonName(of: column)].compactMap { name in name.map { (name: $0, place: place) } }
     }.sorted { $0.name < $1.name }
     // Row by row, because a million rows as one value would take much more memory than their text.
     var text = [UInt8(ascii: "[")]
+    var members: [JSONValue.Member] = []
     for row in rows {
       if text.count > 1 { text.append(UInt8(ascii: ",")) }
-      let present = order.filter { if case .absent = row[$0.place] { false } else { true } }
-      JSONValue.object(present.map { .init($0.name, row[$0.place].json) }).write(to: &text)
+      members.removeAll(keepingCapacity: true)
+      for (name, place) in order {
+        if case .absent = row[place] { continue }
+        members.append(JSONValue.Member(name, row[place].json))
+      }
+      JSONValue.object(members).write(to: &text)
     }
     text.append(UInt8(ascii: "]"))
-    return String(decoding: text, as: UTF8.self)
+    return text
   }
 }
 

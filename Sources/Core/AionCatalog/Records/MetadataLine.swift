@@ -2,7 +2,7 @@ package import AionModel
 package import AionText
 
 /// An entry in the files that `aionctl` and `aionlog` export.
-package struct MetadataLine {
+package struct MetadataLine: Sendable {
   package let key: [UInt8]
   package let value: [UInt8]
   /// A deadline, or the TTL of a key that is renewed.

@@ -73,11 +73,14 @@ extension Metadata {
         let database = try await place.id(on: plane)
         let present = try await plane.entries(at: lines.map(\.key), in: database)
         let changed = try chosen(among: lines, beside: present)
-        if !writing.raiseLevel, changed.contains(where: { $0.expiry != nil }) {
+        if !writing.raiseLevel, changed.contains(where: { lines[$0].expiry != nil }) {
           try await requireExpiries(on: plane)
         }
-        let writes = changed.map { KeyWrites.Write(key: $0.key, line: $0, over: present[$0.key]) }
-        try await KeyWrites(writes, in: database).propose(to: plane)
+        let writes = KeyWrites(count: changed.count, in: database) { number in
+          let place = changed[number]
+          return KeyWrites.Write(key: lines[place].key, line: lines[place], over: present[place])
+        }
+        try await writes.propose(to: plane)
         return changed.count
       }
       let counts = [total, lines.count - total, all.count - lines.count]
@@ -101,19 +104,23 @@ extension Metadata {
     }
 
     /// A hold that came back would have no holder, and one that was replaced would end its job.
+    ///
+    /// - Returns: The places of the lines to write.
     private func chosen(
-      among lines: [MetadataLine], beside present: [[UInt8]: MetadataEntry]
-    ) throws(ClusterError) -> [MetadataLine] {
-      var (chosen, holds, others) = ([MetadataLine](), [[UInt8]](), [[UInt8]]())
-      for line in lines {
-        let value = present[line.key]?.value
-        // Compared as a line has them, which is to the millisecond.
-        let hasSameExpiry = present[line.key]?.expiry?.forCopy.json == line.expiry?.json
-        if value == line.value, hasSameExpiry || !replace { continue }
+      among lines: [MetadataLine], beside present: [Int: MetadataEntry]
+    ) throws(ClusterError) -> [Int] {
+      var (chosen, holds, others) = ([Int](), [[UInt8]](), [[UInt8]]())
+      for (place, line) in lines.enumerated() {
+        let entry = present[place]
+        let value = entry?.value
+        // Expiries are compared as a line has them, which is to the millisecond.
+        if value == line.value, !replace || entry?.expiry?.forCopy.json == line.expiry?.json {
+          continue
+        }
         if HoldOwner.isStored(as: line.value) || value.map(HoldOwner.isStored) == true {
           holds.append(line.key)
         } else if value == nil || replace {
-          chosen.append(line)
+          chosen.append(place)
         } else {
           others.append(line.key)
         }

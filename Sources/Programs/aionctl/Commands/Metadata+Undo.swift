@@ -103,7 +103,8 @@ extension Metadata {
       var range = try bounds.range(in: database)
       if exact { range = range.through(try [UInt8](argument: bounds.prefix)) }
       let changes = try await changes(of: range, in: data, on: plane)
-      let present = try await plane.entries(at: changes.keys, in: database)
+      let entries = try await plane.entries(at: changes.keys, in: database).values
+      let present = Dictionary(entries.map { ($0.key, $0) }) { $1 }
       let plan = UndoPlan(of: changes, present: present, now: .now)
       let writes = plan.writes.map { write in
         let line = write.restored.map {
@@ -111,7 +112,7 @@ extension Metadata {
         }
         return KeyWrites.Write(key: write.key.bytes, line: line, over: write.present)
       }
-      let batches = KeyWrites(writes, in: database)
+      let batches = KeyWrites(count: writes.count, in: database) { writes[$0] }
       if changes.entries != nil || store.printing.format == .json {
         store.printing.print(sheet(of: plan))
       }
