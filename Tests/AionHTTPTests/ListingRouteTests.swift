@@ -18,6 +18,20 @@ struct ListingRouteTests {
     try #require(page["next"]?.addingPercentEncoding(withAllowedCharacters: .alphanumerics))
   }
 
+  @Test("A long page has each key once, in order", arguments: [false, true])
+  func long(isReversed: Bool) async throws {
+    try await withWebGroup { servers, _ in
+      try await servers[0].member.atomically { edit in
+        for number in 100..<400 { try edit.put(number, at: "\(number)", in: numbers) }
+      }
+      let web = try WebClient(servers[0])
+      let page = try await web.ok("GET /v1/metadata?prefix=n/&limit=1000&reversed=\(isReversed)")
+      let texts = (100..<400).map { "\($0)" }
+      #expect((0..<300).map { page["items.\($0).text"] } == (isReversed ? texts.reversed() : texts))
+      #expect(page["next"] == nil)
+    }
+  }
+
   @Test(
     "A write between two pages is not seen, also with the parameters of release 0.7.0",
     arguments: [("", "after"), ("&reversed=true", "before"), ("&pin=true", "at=INDEX&after")])

@@ -6,7 +6,26 @@ import AionText
 /// A record, and the state that has the rest of its answer.
 struct Found<Record: Sendable>: Sendable {
   let record: Record
+  private let shared: SharedState
+
+  var state: ClusterSnapshot { shared.state }
+}
+
+extension Found {
+  init(record: Record, state: ClusterSnapshot) {
+    self.init(record: record, shared: SharedState(state))
+  }
+
+  /// Another record of the same state.
+  func with<Other>(_ other: Other) -> Found<Other> { Found<Other>(record: other, shared: shared) }
+}
+
+/// A state has dozens of trees, and a copy of it counts a reference to each. So the records of a
+/// page share one copy.
+private final class SharedState: Sendable {
   let state: ClusterSnapshot
+
+  init(_ state: ClusterSnapshot) { self.state = state }
 }
 
 extension Form<Found<DatabaseDescriptor>> {
@@ -272,7 +291,7 @@ extension Form<Found<Change>> {
       maybe: "shards", .list(of: .shardRecord),
       "Those that it has moved, granted or split, as they are when the page is made."
     ) { change in
-      let shards = change.shards.map { Found(record: $0, state: change.state) }
+      let shards = change.shards.map { change.with($0) }
       return shards.isEmpty ? nil : shards
     }
   }

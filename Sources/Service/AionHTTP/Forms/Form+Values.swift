@@ -53,7 +53,7 @@ extension Form where Value: Identity {
     string("a string of digits, such as \"1\"", pattern: "^[0-9]{1,20}$", sample: Value(0)) {
       Value.RawValue(digits: $0[...]).map { Value($0) }
     } write: {
-      "\($0.rawValue)"
+      String($0.rawValue)
     }
   }
 }

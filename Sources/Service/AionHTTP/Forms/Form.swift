@@ -49,7 +49,7 @@ struct Form<Value: Sendable>: Sendable {
           }
         }
         return values.count == items.count ? values : nil
-      }, write: { .list($0.map(element.write)) })
+      }, write: { [write = element.write] in .list($0.map(write)) })
   }
 
   /// An object in a request. Its schema is closed, because an unknown member may be a misspelled
@@ -73,13 +73,17 @@ struct Form<Value: Sendable>: Sendable {
   /// An object in an answer. Its schema is open, so that later releases can add members.
   static func shape(_ title: String, @Properties<Value> _ list: () -> [Property<Value>]) -> Self {
     let properties = list()
+    let names = properties.map(\.declared.name)
+    let writers = properties.map(\.write)
     return Form(
       schema: Declared.schema(of: properties.map(\.declared), title: title, isClosed: false),
       write: { value in
-        .object(
-          properties.compactMap { property in
-            property.write(value).map { .init(property.declared.name, $0) }
-          })
+        var members: [JSONValue.Member] = []
+        members.reserveCapacity(names.count)
+        for place in names.indices {
+          if let member = writers[place](value) { members.append(.init(names[place], member)) }
+        }
+        return .object(members)
       })
   }
 
@@ -135,7 +139,8 @@ struct Property<Owner>: Sendable {
     _ value: @escaping @Sendable (Owner) -> Value
   ) {
     declared = Declared(name: name, schema: form.schema, isRequired: true, help: help)
-    write = { form.write(value($0)) }
+    // A closure that used the form would copy all of it, with its schema, at each call.
+    write = { [write = form.write] in write(value($0)) }
   }
 
   /// One that is left out if it is nil.
@@ -144,7 +149,7 @@ struct Property<Owner>: Sendable {
     _ value: @escaping @Sendable (Owner) -> Value?
   ) {
     declared = Declared(name: name, schema: form.schema, isRequired: false, help: help)
-    write = { value($0).map(form.write) }
+    write = { [write = form.write] in value($0).map(write) }
   }
 }
 

@@ -31,6 +31,7 @@ struct Scan<Key: Sendable, Record: Sendable>: Sendable {
     let previous = mark(after)
     try previous?.check(rest(after?.key, nil), in: state)
     var page = ListPage<Found<Record>>(items: [], index: previous?.index ?? state.applied)
+    let origin = Found(record: (), state: state)
     var last = Key?.none
     var seen = 0
     var length = 0
@@ -44,7 +45,7 @@ struct Scan<Key: Sendable, Record: Sendable>: Sendable {
       last = own
       seen = seen + 1
       length = length + (record.map(weight) ?? 0)
-      if let record { page.items.append(Found(record: record, state: state)) }
+      if let record { page.items.append(origin.with(record)) }
     }
     return page
   }

@@ -88,10 +88,7 @@ extension Route {
       try fields.take("reversed", .flag, "Begin with the highest key; pass next as before.") == true
     return Scan(
       candidates: { state, after in
-        let entries = state.metadataRecords.elements(in: range.after(after)).lazy.map {
-          ($0.key.bytes, Optional(state.entry(of: $0.value.record)))
-        }
-        return isReversed ? entries.reversed() : entries
+        EntryCandidates(of: state, in: range.after(after), isReversed: isReversed)
       },
       rest: { after, last in
         isReversed ? range.after(after).before(last) : range.after(after).after(last)
@@ -157,7 +154,7 @@ extension Form<Found<[MetadataEntry]>> {
   fileprivate static let entries = shape("MetadataEntries") {
     Property("items", .list(of: .entry), "In the order of the keys, without missing ones.") {
       read in
-      read.record.map { Found(record: $0, state: read.state) }
+      read.record.map { read.with($0) }
     }
     Property("index", .id, "Of the state.") { $0.state.applied }
   }
