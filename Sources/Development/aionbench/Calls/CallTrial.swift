@@ -6,17 +6,21 @@ struct CallTrial {
   let store: any KeyStore
   let workload: CallWorkload
   let round: Int
+  /// The file that `import` reads.
+  let exportPath: String
   /// How long a short call is repeated.
   let duration: Duration
 
   private var clock: ContinuousClock { ContinuousClock() }
+  /// Nil for an embedded store.
+  private var server: CallServer? { (store as? any ServedKeyStore)?.server }
 
   /// - Parameter transactions: Those that this round loads.
-  /// - Returns: The figure, in the unit of the call's title.
+  /// - Returns: The figure, in the unit of the call's title; nil if the store has no such call.
   func measure(
     _ call: Call, loading transactions: ArraySlice<ArraySlice<Int>>
   ) async throws
-    -> Double
+    -> Double?
   {
     switch call {
     case .load: try await load(transactions).seconds * 1e3
@@ -26,10 +30,15 @@ struct CallTrial {
     case .valuePage: try await repeating(call, valuePage).seconds * 1e6
     case .allValues: try await allValues().seconds * 1e3
     case .oneKey: try await oneKey().seconds * 1e6
+    case .count: try await repeating(call, count).seconds * 1e6
     case .put: try await repeating(call, put).seconds * 1e6
-    case .memory: Double(try await opening().bytes) / 1_048_576
+    case .delete: try await repeating(call, delete).seconds * 1e6
+    case .memory: Double(try await memory()) / 1_048_576
+    case .snapshot: try await (server?.saveSnapshot()).map { $0.seconds * 1e3 }
     case .opening: try await opening().seconds * 1e3
     case .deletion: try await deletion().seconds * 1e3
+    case .import:
+      try await (server?.replaceKeys(by: exportPath, holding: workload)).map { $0.seconds * 1e3 }
     }
   }
 
@@ -42,7 +51,7 @@ struct CallTrial {
       time += try await clock.measure { try await store.put(entries) }
       puts += entries.count
     }
-    for number in transactions.compactMap(\.last) { try await requireRecord(number) }
+    if let number = transactions.last?.last { try await requireRecord(number) }
     return time * workload.putsPerTransaction / puts
   }
 
@@ -74,9 +83,10 @@ struct CallTrial {
     let numbers = (0..<4).map { _ in Int.random(in: 0..<workload.count, using: &random) }
     let names = numbers.map(workload.name)
     return try await clock.measure {
-      let records = try await store.getInTransaction(names)
+      let records = try await store.getTogether(names)
       try require(
-        records.elementsEqual(numbers) { $0?.checksum == workload.checksum($1) }, "a transaction")
+        records.elementsEqual(numbers) { $0?.checksum == workload.checksum($1) },
+        "a read of four keys")
     }
   }
 
@@ -99,6 +109,14 @@ struct CallTrial {
         entries.elementsEqual(number + 1...number + Call.pageLength) {
           $0.value.checksum == workload.checksum($1)
         }, "a page of values")
+    }
+  }
+
+  private func count(using random: inout SplitMix64) async throws -> Duration {
+    let number = Int.random(in: 1..<workload.count, using: &random)
+    let name = workload.name(number)
+    return try await clock.measure {
+      try require(await store.count(before: name) == number, "a count")
     }
   }
 
@@ -135,6 +153,23 @@ struct CallTrial {
     let time = try await clock.measure { try await store.put(record, at: name) }
     try require(await store.get(name)?.version == record.version, "the version after a put")
     return time
+  }
+
+  /// The key is put back afterwards.
+  private func delete(using random: inout SplitMix64) async throws -> Duration {
+    let number = Int.random(in: 1..<workload.count, using: &random)
+    let name = workload.name(number)
+    let time = try await clock.measure { try await store.delete(name) }
+    let next = try await store.names(after: workload.name(number - 1), limit: 1)
+    try require(next != [name], "the listing after a delete")
+    try await store.put(workload.record(number), at: name)
+    return time
+  }
+
+  /// A server is measured as the earlier rows have left it, and an embedded store once opened.
+  private func memory() async throws -> Int {
+    guard let server else { return try await opening().bytes }
+    return try await server.residentBytes()
   }
 
   private func opening() async throws -> OpeningCost {

@@ -1,5 +1,6 @@
 import AionCluster
 import ArgumentParser
+import Foundation
 
 /// The keys and values of `aionbench calls`. Keys are numbered from 0, and their names sort as
 /// their numbers do, so each answer can be checked without a copy of the store.
@@ -10,6 +11,7 @@ struct CallWorkload {
   static let defaultValueSize = 40
   /// With the prefix, a key has 30 bytes.
   static let nameLength = 23
+  private static let digits = 14
   /// The number of different texts. No compression looks back over so many letters.
   private static let texts = 1 << 20
 
@@ -53,7 +55,12 @@ struct CallWorkload {
 
   func name(_ number: Int) -> String {
     let digits = String(number)
-    return "customer-" + String(repeating: "0", count: 14 - digits.utf8.count) + digits
+    return "customer-" + String(repeating: "0", count: Self.digits - digits.utf8.count) + digits
+  }
+
+  /// The name that comes so many places after another.
+  func name(_ distance: Int, after other: String) -> String {
+    name((Int(other.suffix(Self.digits)) ?? 0) + distance)
   }
 
   func checksum(_ number: Int) -> Int { number % 7 }
@@ -64,5 +71,23 @@ struct CallWorkload {
     let text = letters[start..<start + valueSize - CallRecord.smallestSize]
     return CallRecord(
       checksum: checksum(number), text: String(decoding: text, as: UTF8.self), version: version)
+  }
+
+  /// Writes all entries as `aionctl metadata export` does, but in this order.
+  func export(in order: Order, to path: String) throws {
+    try Data().write(to: URL(filePath: path))
+    let file = try FileHandle(forWritingTo: URL(filePath: path))
+    for numbers in transactions(in: order) {
+      var lines = Data()
+      for number in numbers {
+        let text = String(decoding: try record(number).json(), as: UTF8.self)
+        lines += try CallRecord.encoder.encode([
+          "key": CallRecord.prefix + name(number), "text": text,
+        ])
+        lines.append(UInt8(ascii: "\n"))
+      }
+      try file.write(contentsOf: lines)
+    }
+    try file.close()
   }
 }

@@ -5,18 +5,33 @@ import Foundation
 struct CallsBenchmark: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "calls",
-    abstract: "The calls on keys, one by one: embedded beside SQLite.",
+    abstract: "The calls on keys, one by one: embedded beside SQLite, and served beside etcd.",
     discussion: """
       Keys have 30 bytes, and values are structs of three fields, in Foundation's JSON on both \
-      sides. SQLite has prepared statements, WAL, synchronous=FULL and a table WITHOUT ROWID. \
-      Reads and lone puts go to random keys. The ratio is SQLite's figure divided by ours, so \
-      above 1 we are ahead. Each round loads a share of the keys, and the deletion has one round. \
-      Memory is the growth of a process that opens the compacted directory, beside the size of \
+      sides. Reads and lone writes go to random keys. The ratio is the other side's figure divided \
+      by ours, so above 1 we are ahead. Each round loads a share of the keys, and the deletion has \
+      one round.
+
+      SQLite has prepared statements, WAL, synchronous=FULL and a table WITHOUT ROWID. Embedded, \
+      memory is the growth of a process that opens the compacted directory, beside the size of \
       SQLite's file.
+
+      Served, one aiond runs beside one etcd, and all reads are linearizable. etcd is left out \
+      unless PATH has etcd and etcdctl. aionctl and etcdctl run once for each call. The table \
+      "released" compares a restart and an import with those of the programs in --released.
       """)
 
-  @Option(help: "The number of keys; it is cut to what fits the largest room.")
-  var keys = CallWorkload.defaultCount
+  @Option(
+    parsing: .upToNextOption,
+    help: "The interfaces; each has a table. (default: embedded, or released with --released)")
+  var through: [CallInterface] = []
+  @Option(help: "A folder with the aiond and aionctl of another release.") var released: String?
+  @Option(
+    help: """
+      The number of keys; it is cut to what fits the largest room. (default: 1000000, or 200000 \
+      beside etcd)
+      """)
+  var keys: Int?
   @Option(help: "The bytes of a value's JSON.") var valueSize = CallWorkload.defaultValueSize
   @Option(help: "The order in which the keys are loaded.") var order = CallWorkload.Order.ordered
   @Option(parsing: .upToNextOption, help: "Measure these rows only; the keys are always loaded.")
@@ -27,47 +42,108 @@ struct CallsBenchmark: AsyncParsableCommand {
   var directory = FileManager.default.currentDirectoryPath + "/.build/bench"
   @Flag(help: "Print JSON.") var json = false
 
+  private var interfaces: [CallInterface] {
+    guard released != nil else { return through.isEmpty ? [.embedded] : through }
+    return through.contains(.released) ? through : through + [.released]
+  }
+
   func validate() throws {
-    guard rounds > 0, milliseconds > 0, keys > Call.pageLength else {
+    guard rounds > 0, milliseconds > 0, keys ?? .max > Call.pageLength else {
       throw ValidationError("rounds and milliseconds: above 0; keys: above \(Call.pageLength)")
     }
     guard (CallRecord.smallestSize...512_000).contains(valueSize) else {
       throw ValidationError("value-size: \(CallRecord.smallestSize) to 512000")
     }
+    guard released != nil || !through.contains(.released) else {
+      throw ValidationError("the table released needs --released")
+    }
+    for call in only where !interfaces.contains(where: { $0.calls.contains(call) }) {
+      throw ValidationError("no chosen table has the row \(call.rawValue); see --through")
+    }
   }
 
   func run() async throws {
-    let folder = try WorkFolder(at: directory + "/calls", of: "aionbench")
-    defer { folder.remove() }
-    let sqlite = try SQLiteKeyStore(at: folder.path + "/sqlite")
-    let embedded = try await EmbeddedKeyStore(at: folder.path + "/embedded")
-    let result = await Task { try await compare(embedded, with: sqlite) }.result
-    await embedded.close()
-    await sqlite.close()
-    let report = try result.get()
-    StandardOutput.print(json ? try report.jsonText() : report.text)
+    var reports: [CallsReport] = []
+    for interface in interfaces where !calls(of: interface).isEmpty {
+      let report = try await table(of: interface)
+      if !json { StandardOutput.print(report.text) }
+      reports.append(report)
+    }
+    if json { StandardOutput.print(try ["tables": reports].jsonText()) }
   }
 
-  private func compare(_ ours: any KeyStore, with other: any KeyStore) async throws -> CallsReport {
-    let stores = [ours, other]
-    let workload = CallWorkload(keys: keys, valueSize: valueSize)
+  private func calls(of interface: CallInterface) -> [Call] {
+    interface.calls.filter { only.isEmpty || only.contains($0) }
+  }
+
+  private func table(of interface: CallInterface) async throws -> CallsReport {
+    let folder = try WorkFolder(at: directory + "/calls", of: "aionbench")
+    defer { folder.remove() }
+    let workload = CallWorkload(keys: keys ?? interface.defaultKeys, valueSize: valueSize)
+    let stores = try await stores(of: interface, for: workload, in: folder.path)
+    let result = await Task { [path = folder.path] in
+      try await compare(stores, through: interface, on: workload, in: path)
+    }.result
+    for store in stores { await store.close() }
+    return try result.get()
+  }
+
+  /// Ours comes first.
+  private func stores(
+    of interface: CallInterface, for workload: CallWorkload, in folder: String
+  ) async throws -> [any KeyStore] {
+    func aiond(_ name: String = "aiond", from programs: String? = nil) throws -> CallServer {
+      try CallServer(.aiond(programs: programs), in: "\(folder)/\(name)")
+    }
+    func store<Connection: KeyConnection>(
+      _ server: CallServer, _: Connection.Type
+    ) -> any KeyStore {
+      BlockingKeyStore<Connection>(on: server, holding: workload)
+    }
+    func etcd(_ connection: (some KeyConnection).Type) throws -> [any KeyStore] {
+      guard EtcdService.isInstalled else {
+        StandardError.print("etcd is left out, because PATH lacks etcd or etcdctl.")
+        return []
+      }
+      return [store(try CallServer(.etcd, in: folder + "/etcd"), connection)]
+    }
+    switch interface {
+    case .embedded:
+      let sqlite = try SQLiteKeyStore(at: folder + "/sqlite")
+      return [try await EmbeddedKeyStore(at: folder + "/embedded"), sqlite]
+    case .swift: return try [RemoteKeyStore(on: aiond())] + etcd(EtcdGRPC.self)
+    case .http: return try [store(aiond(), AiondHTTP.self)] + etcd(EtcdGateway.self)
+    case .aionctl: return try [store(aiond(), Aionctl.self)] + etcd(Etcdctl.self)
+    case .released:
+      return try [aiond(), aiond("released", from: released)].map { store($0, AiondHTTP.self) }
+    }
+  }
+
+  private func compare(
+    _ stores: [any KeyStore], through interface: CallInterface, on workload: CallWorkload,
+    in folder: String
+  ) async throws -> CallsReport {
     let transactions = workload.transactions(in: order)
-    let shown = only.isEmpty ? Call.allCases : only
-    var report = CallsReport(of: workload, order: order)
-    for call in Call.allCases where call == .load || shown.contains(call) {
-      StandardError.print("measuring: \(call.rawValue)")
+    let shown = calls(of: interface)
+    let exportPath = folder + "/export"
+    let sides = stores.map(\.title)
+    var report = CallsReport(of: workload, order: order, through: interface, sides: sides)
+    for call in [.load] + shown.filter({ $0 != .load }) {
+      StandardError.print("measuring: \(interface.rawValue), \(call.rawValue)")
+      if call == .import { try workload.export(in: order, to: exportPath) }
       let rounds = call == .deletion ? 1 : call == .load ? min(rounds, transactions.count) : rounds
-      let samples = try await Sample.inTurns(stores.map(\.title), rounds: rounds) { side, round in
+      let samples = try await Sample.inTurns(sides, rounds: rounds) { side, round in
         let trial = CallTrial(
-          store: stores[side], workload: workload, round: round,
+          store: stores[side], workload: workload, round: round, exportPath: exportPath,
           duration: .milliseconds(milliseconds))
         let share = transactions.count * round / rounds..<transactions.count * (round + 1) / rounds
         return try await trial.measure(call, loading: transactions[share])
       }
       if call == .load { for store in stores { try await store.compact() } }
-      if shown.contains(call) {
-        report.add(call, in: workload, ours: samples[0], other: samples[1])
-      }
+      guard shown.contains(call) else { continue }
+      report.add(
+        call, titled: call.title(in: workload, through: interface),
+        goal: call.goal(in: workload, through: interface), samples: samples)
     }
     return report
   }

@@ -1,13 +1,16 @@
+import Foundation
+
 /// One side of `aionbench calls`: a store of records by name. Its writes are durable, and its
 /// listings are in the order of the names.
 protocol KeyStore: Sendable {
   var title: String { get }
 
   func get(_ name: String) async throws -> CallRecord?
-  /// Reads the keys one by one, in one transaction.
-  func getInTransaction(_ names: [String]) async throws -> [CallRecord?]
+  /// Reads the keys from one state: embedded one by one in a transaction, served in one request.
+  func getTogether(_ names: [String]) async throws -> [CallRecord?]
   func names(after name: String, limit: Int) async throws -> [String]
   func entries(after name: String, limit: Int) async throws -> [CallRecord.Entry]
+  func count(before name: String) async throws -> Int
   /// Decodes every entry, without holding them all in memory.
   func tallyAll() async throws -> RecordTally
 
@@ -16,6 +19,7 @@ protocol KeyStore: Sendable {
   func put(_ entries: [CallRecord.Entry]) async throws
   /// Reads a record and writes it with the next version, in one transaction.
   func raiseVersion(of name: String) async throws
+  func delete(_ name: String) async throws
   func deleteAll() async throws
 
   /// Moves the log into the store's main file, so that no background work slows a measurement.
@@ -33,6 +37,14 @@ struct CallRecord: Codable {
   /// The bytes of `{"c":0,"t":"","v":0}`.
   static let smallestSize = 20
 
+  /// Writes JSON as the library does.
+  static let encoder: JSONEncoder = {
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
+    return encoder
+  }()
+  static let decoder = JSONDecoder()
+
   /// One digit that follows from the key, by which a read is checked.
   var checksum: Int
   var text: String
@@ -43,6 +55,8 @@ struct CallRecord: Codable {
     case text = "t"
     case version = "v"
   }
+
+  func json() throws -> Data { try Self.encoder.encode(self) }
 }
 
 /// What a listing of all records has seen.
@@ -61,6 +75,7 @@ struct RecordTally: Equatable {
 /// What it takes to open a store.
 struct OpeningCost: Codable {
   let seconds: Double
-  /// What the keys occupy: in memory if the store keeps them there, or else in its file.
+  /// What the keys occupy: in memory if the store keeps them there, or else in its file. For a
+  /// server, it is the resident memory.
   let bytes: Int
 }

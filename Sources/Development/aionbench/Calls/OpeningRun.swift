@@ -12,21 +12,13 @@ struct OpeningRun: AsyncParsableCommand {
   @Argument(help: "The data directory.") var directory: String
 
   func run() async throws {
-    let before = try residentBytes()
+    let before = try MemoryUse.resident().bytes
     let start = ContinuousClock.now
     let cost = try await withDurableControlPlane(at: directory) { _ in
       OpeningCost(
-        seconds: (ContinuousClock.now - start).seconds, bytes: try residentBytes() - before)
+        seconds: (ContinuousClock.now - start).seconds,
+        bytes: try MemoryUse.resident().bytes - before)
     }
     StandardOutput.print(try cost.jsonText())
-  }
-
-  private func residentBytes() throws -> Int {
-    #if os(Linux)
-      try MemoryUse.resident().bytes
-    #else
-      // Other systems have no /proc.
-      MemoryUse.peakResident().bytes
-    #endif
   }
 }

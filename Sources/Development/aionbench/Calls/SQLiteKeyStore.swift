@@ -6,8 +6,6 @@ actor SQLiteKeyStore: KeyStore {
   let title = "SQLite"
   private let path: String
   private var connection: SQLiteConnection?
-  private let encoder = JSONEncoder()
-  private let decoder = JSONDecoder()
   private let prefix = Array(CallRecord.prefix.utf8)
   /// Above every key with the prefix, because no UTF-8 text has this byte.
   private let end = Array(CallRecord.prefix.utf8) + [0xFF]
@@ -21,8 +19,6 @@ actor SQLiteKeyStore: KeyStore {
 
   init(at path: String) throws {
     self.path = path
-    // The embedded library writes its JSON so.
-    encoder.outputFormatting = [.sortedKeys, .withoutEscapingSlashes]
     let sqlite = try SQLiteConnection(at: path)
     try sqlite.run("CREATE TABLE records (key BLOB PRIMARY KEY, json BLOB) WITHOUT ROWID")
     connection = sqlite
@@ -36,7 +32,7 @@ actor SQLiteKeyStore: KeyStore {
     return found
   }
 
-  func getInTransaction(_ names: [String]) throws -> [CallRecord?] {
+  func getTogether(_ names: [String]) throws -> [CallRecord?] {
     try transaction("BEGIN") { try names.map { try get($0) } }
   }
 
@@ -55,6 +51,14 @@ actor SQLiteKeyStore: KeyStore {
     return entries
   }
 
+  func count(before name: String) throws -> Int {
+    var count = 0
+    try sqlite.forEachRow(
+      of: "SELECT count(*) FROM records WHERE key >= ? AND key < ?", prefix, key(name)
+    ) { count = Int(String(decoding: $0[0], as: UTF8.self)) ?? 0 }
+    return count
+  }
+
   func tallyAll() throws -> RecordTally {
     var tally = RecordTally()
     try forEachEntry(after: "", limit: .max) {
@@ -66,7 +70,7 @@ actor SQLiteKeyStore: KeyStore {
   func put(_ record: CallRecord, at name: String) throws {
     try sqlite.run(
       "INSERT INTO records VALUES (?, ?) ON CONFLICT (key) DO UPDATE SET json = excluded.json",
-      key(name), [UInt8](encoder.encode(record)))
+      key(name), [UInt8](record.json()))
   }
 
   func put(_ entries: [CallRecord.Entry]) throws {
@@ -83,6 +87,10 @@ actor SQLiteKeyStore: KeyStore {
       record.version += 1
       try put(record, at: name)
     }
+  }
+
+  func delete(_ name: String) throws {
+    try sqlite.run("DELETE FROM records WHERE key = ?", key(name))
   }
 
   func deleteAll() throws {
@@ -126,6 +134,6 @@ actor SQLiteKeyStore: KeyStore {
   }
 
   private func record(from json: UnsafeRawBufferPointer) throws -> CallRecord {
-    try decoder.decode(CallRecord.self, from: Data(json))
+    try CallRecord.decoder.decode(CallRecord.self, from: Data(json))
   }
 }

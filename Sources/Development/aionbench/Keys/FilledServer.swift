@@ -1,8 +1,6 @@
 import AionCluster
-import AionOutput
 import AionRPC
 import ClusterRig
-import Foundation
 
 /// One `aiond` with many keys, and a client. Each call returns the time that it has taken.
 final class FilledServer: Sendable {
@@ -34,53 +32,10 @@ final class FilledServer: Sendable {
     try await client.manage(.compact)
   }
 
-  /// Keys all over the keyspace, and a hundred from its end at least.
-  private func key(_ number: Int) -> Int { number * 7_919_003 % max(1, keys - 100) }
-
-  func put(_ number: Int) async throws -> Duration {
+  /// Writes keys all over the keyspace.
+  private func put(_ number: Int) async throws -> Duration {
     try await clock.measure {
-      try await client.put(JobQueue.value, at: key(number), in: JobQueue.jobs)
-    }
-  }
-
-  func page(_ number: Int) async throws -> Duration {
-    try await clock.measure {
-      let page = try await client.list(JobQueue.jobs, after: key(number) - 1, limit: 100)
-      guard page.count == 100 else { throw BenchmarkFailure("a page has \(page.count) entries") }
-    }
-  }
-
-  func count(_ number: Int) async throws -> Duration {
-    try await clock.measure {
-      let count = try await client.count(JobQueue.jobs, before: key(number))
-      guard count == key(number) else { throw BenchmarkFailure("the count \(count) is wrong") }
-    }
-  }
-
-  func restart() async throws -> Duration {
-    try rig.kill(1)
-    return try await clock.measure {
-      try rig.start(1)
-      _ = try await rig.leader(lookingEach: .milliseconds(20))
-      _ = try await put(0)
-    }
-  }
-
-  /// The resident bytes.
-  func memory() async throws -> Double {
-    guard let bytes = await rig.metric("process_resident_memory_bytes", of: 1) else {
-      throw BenchmarkFailure("aiond does not tell its memory")
-    }
-    return bytes
-  }
-
-  func backup() async throws -> Duration {
-    let file = rig.folder + "/backup"
-    defer { try? FileManager.default.removeItem(atPath: file) }
-    return try clock.measure {
-      _ = try ChildProcess.output(
-        of: ProgramPath.find("aionctl") ?? "aionctl",
-        ["snapshot", "save", file, "--only-flags"] + rig.clientOptions)
+      try await client.put(JobQueue.value, at: number * 7_919_003 % keys, in: JobQueue.jobs)
     }
   }
 

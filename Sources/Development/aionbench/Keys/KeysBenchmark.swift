@@ -6,14 +6,14 @@ import Foundation
 struct KeysBenchmark: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "keys",
-    abstract: "What a keyspace costs as it grows: a queue, and one aiond at two sizes.",
+    abstract: "What a keyspace costs as it grows: a queue, a snapshot and a new member.",
     discussion: """
       Keys have 24 bytes, and values 50. The queue is embedded, with a hundredth of --keys \
       waiting, and with all. The servers have --keys and ten times as many; the default needs \
-      12 GB of memory.
+      12 GB of memory. `aionbench calls` measures the single calls.
       """)
 
-  enum Part: String, CaseIterable, ExpressibleByArgument { case queue, servers, etcd }
+  enum Part: String, CaseIterable, ExpressibleByArgument { case queue, servers }
 
   @Option(help: "Measure this only.") var only: Part?
   @Option(help: "The keys of the longer queue, and of the smaller server.") var keys = 1_000_000
@@ -38,7 +38,6 @@ struct KeysBenchmark: AsyncParsableCommand {
       switch part {
       case .queue: samples += try await queues(in: folder.path)
       case .servers: samples += try await servers(in: folder.path)
-      case .etcd: samples += try [keys, 10 * keys].map { try etcdRestart(of: $0, in: folder.path) }
       }
     }
     StandardOutput.print(json ? try ["keys": samples].jsonText() : Table(of: samples).text)
@@ -71,18 +70,8 @@ struct KeysBenchmark: AsyncParsableCommand {
     defer { for server in servers { server.close() } }
     for server in servers { try await server.fill() }
     func names(_ what: String) -> [String] { servers.map { "\(what), \($0.title)" } }
-    var samples = try await compare(names("a put")) { try await servers[$0].put($1) }
-    samples += try await compare(names("a page of 100")) { try await servers[$0].page($1) }
-    samples += try await compare(names("a count")) { try await servers[$0].count($1) }
-    samples += try await sample(names("pause of writes for a snapshot, ms")) {
+    var samples = try await sample(names("pause of writes for a snapshot, ms")) {
       try await servers[$0].pauseForSnapshot().seconds * 1_000
-    }
-    samples += try await sample(names("restart after a kill, ms")) {
-      try await servers[$0].restart().seconds * 1_000
-    }
-    samples += try await sample(names("memory, MiB")) { try await servers[$0].memory() / 1_048_576 }
-    samples += try await sample(names("a backup, ms"), rounds: 1) {
-      try await servers[$0].backup().seconds * 1_000
     }
     var pauses: [Duration] = []
     samples += try await sample(names("a new member, ms"), rounds: 1) { side in
@@ -94,17 +83,6 @@ struct KeysBenchmark: AsyncParsableCommand {
       + sample(names("pause of writes for a new member, ms"), rounds: 1) {
         pauses[$0].seconds * 1_000
       }
-  }
-
-  private func etcdRestart(of count: Int, in folder: String) throws -> Sample {
-    let etcd = try LoneStore(isEtcd: true, in: folder + "/etcd")
-    let value = "\"\(JobQueue.value)\""
-    for first in stride(from: 0, to: count, by: 1_000) {
-      try etcd.put((first..<min(count, first + 1_000)).map { ("job/" + $0.keyText, value) })
-    }
-    var sample = Sample(name: "restart of etcd after a kill, ms, \(grouped(Double(count))) keys")
-    for _ in 0..<rounds { sample.add(try ContinuousClock().measure(etcd.restart).seconds * 1_000) }
-    return sample
   }
 
   /// The mean time of a call on each side.

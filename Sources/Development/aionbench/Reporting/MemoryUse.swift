@@ -1,7 +1,7 @@
 import AionCluster
 import Foundation
 
-/// The memory of this process.
+/// The memory of a process; by default of this one.
 enum MemoryUse {
   /// The peak of the resident memory.
   static func peakResident() -> ByteCount {
@@ -17,12 +17,20 @@ enum MemoryUse {
   }
 
   /// The resident memory now (proc(5): the second field of `statm`, in pages).
-  static func resident() throws -> ByteCount {
-    let text = try String(contentsOfFile: "/proc/self/statm", encoding: .utf8)
-    let fields = text.split(separator: " ")
-    guard fields.count > 1, let pages = Int(fields[1]) else {
-      throw BenchmarkFailure("/proc/self/statm is not understood")
-    }
-    return ByteCount(pages * Int(sysconf(Int32(_SC_PAGESIZE))))
+  static func resident(of process: Int32 = getpid()) throws -> ByteCount {
+    #if os(Linux)
+      let text = try String(contentsOfFile: "/proc/\(process)/statm", encoding: .utf8)
+      let fields = text.split(separator: " ")
+      guard fields.count > 1, let pages = Int(fields[1]) else {
+        throw BenchmarkFailure("/proc/\(process)/statm is not understood")
+      }
+      return ByteCount(pages * Int(sysconf(Int32(_SC_PAGESIZE))))
+    #else
+      let text = try ChildProcess.output(of: "ps", ["-o", "rss=", "-p", "\(process)"])
+      guard let kibibytes = Int(text.filter(\.isNumber)) else {
+        throw BenchmarkFailure("ps does not tell the memory of the process \(process)")
+      }
+      return .kibibytes(kibibytes)
+    #endif
   }
 }

@@ -36,13 +36,15 @@ struct Sample: Encodable {
 }
 
 extension Sample {
-  /// A sample for each side. The sides take turns in each round.
+  /// A sample for each side. The sides take turns in each round. A side without a figure gets none.
   static func inTurns(
-    _ names: [String], rounds: Int, _ figure: (_ side: Int, _ round: Int) async throws -> Double
+    _ names: [String], rounds: Int, _ figure: (_ side: Int, _ round: Int) async throws -> Double?
   ) async throws -> [Sample] {
     var samples = names.map(Sample.init)
     for round in 0..<rounds {
-      for side in samples.indices { samples[side].add(try await figure(side, round)) }
+      for side in samples.indices {
+        if let figure = try await figure(side, round) { samples[side].add(figure) }
+      }
     }
     return samples
   }

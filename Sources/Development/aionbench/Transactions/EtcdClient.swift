@@ -29,10 +29,16 @@ struct EtcdEntry {
   let value: [UInt8]
   /// That of the key's last modification.
   let revision: UInt64
+}
 
+extension EtcdEntry {
   /// The first entry of a `RangeResponse`.
   fileprivate init(in response: MessageFields) throws(WireError) {
-    let entry = try response.required(2)
+    try self.init(response.required(2))
+  }
+
+  /// A `KeyValue`.
+  init(_ entry: MessageFields) throws(WireError) {
     key = try entry.bytes(1)
     value = try entry.bytes(5)
     revision = try entry.number(3)

@@ -4,22 +4,35 @@ import Foundation
 
 /// One `aiond` or one `etcd` on loopback, with a client that writes to it over HTTP.
 final class LoneStore {
+  /// The port of HTTP. etcd also serves gRPC there.
+  let webPort: Int
+  /// The port of our protocol, or that of etcd's peers.
+  let otherPort: Int
   private let isEtcd: Bool
+  private let program: String
   private let folder: String
-  private let ports: [Int]
   private var process: Process?
   private var writer: HTTPConnection?
   /// The index after the last write to `aiond`.
   private var next = LogIndex.zero
 
-  init(isEtcd: Bool, in folder: String) throws {
+  var processIdentifier: Int32 { process?.processIdentifier ?? 0 }
+
+  /// - Parameter program: By default the `etcd` on `PATH`, or the `aiond` beside this program.
+  init(isEtcd: Bool, running program: String? = nil, in folder: String) throws {
     self.isEtcd = isEtcd
+    self.program = program ?? (isEtcd ? "etcd" : ProgramPath.find("aiond") ?? "aiond")
     self.folder = folder
-    ports = try FreePorts.take(2)
+    let ports = try FreePorts.take(2)
+    webPort = ports[0]
+    otherPort = ports[1]
     try restart()
   }
 
-  deinit {
+  deinit { wipe() }
+
+  /// Kills the process, and removes its data.
+  func wipe() {
     stop()
     try? FileManager.default.removeItem(atPath: folder)
   }
@@ -28,44 +41,51 @@ final class LoneStore {
     guard let process else { return }
     kill(process.processIdentifier, SIGKILL)
     process.waitUntilExit()
+    self.process = nil
   }
 
   /// Kills the process, starts another one, and waits until that takes a write.
-  func restart() throws {
+  ///
+  /// - Returns: The time from the start to the end of that write.
+  @discardableResult
+  func restart() throws -> Duration {
     stop()
+    let start = ContinuousClock.now
     let started = try launch()
     RigInterruption.kill(started)
     process = started
     while started.isRunning {
-      writer = HTTPConnection(port: ports[0])
-      if (try? put([("ready", "")])) != nil { return }
-      Thread.sleep(forTimeInterval: 0.1)
+      writer = HTTPConnection(port: webPort)
+      if (try? put([("ready", "")])) != nil { return .now - start }
+      Thread.sleep(forTimeInterval: 0.002)
     }
-    throw BenchmarkFailure("\(isEtcd ? "etcd" : "aiond") has ended at its start")
+    throw BenchmarkFailure("\(program) has ended at its start")
   }
 
   private func launch() throws -> Process {
-    let (web, other) = ("127.0.0.1:\(ports[0])", "127.0.0.1:\(ports[1])")
+    let (web, other) = ("127.0.0.1:\(webPort)", "127.0.0.1:\(otherPort)")
     guard isEtcd else {
       return try ChildProcess.start(
-        ProgramPath.find("aiond") ?? "aiond",
+        program,
         [
           "--data", folder, "--api", web, "--listen", other, "--http", "",
           "--connections", "32768", "--api-connections", "32768",
         ])
     }
     return try ChildProcess.start(
-      "etcd",
+      program,
       [
         "--data-dir", folder, "--max-txn-ops", "1000", "--log-level", "error",
-        "--quota-backend-bytes", "\(8 << 30)",
+        // The largest room of `aiond` can take thrice its size in etcd's pages.
+        "--quota-backend-bytes", "\(16 << 30)",
+        "--max-request-bytes", "\(Limits.commandBatchLength.bytes)",
         "--listen-client-urls", "http://\(web)", "--advertise-client-urls", "http://\(web)",
         "--listen-peer-urls", "http://\(other)",
       ])
   }
 
   func watcher(of prefix: String, by door: BareWatcher.Door) throws -> BareWatcher {
-    try BareWatcher(of: prefix, by: door, at: ports[door == .aion ? 1 : 0], from: next)
+    try BareWatcher(of: prefix, by: door, at: door == .aion ? otherPort : webPort, from: next)
   }
 
   /// Writes the pairs together.
@@ -89,7 +109,7 @@ final class LoneStore {
   func settledTime() throws -> Duration {
     var last = Duration.zero
     while true {
-      let used = try ProcessorTime.exact(of: process?.processIdentifier ?? 0)
+      let used = try ProcessorTime.exact(of: processIdentifier)
       if used - last < .microseconds(200) { return used }
       last = used
       Thread.sleep(forTimeInterval: 0.01)
