@@ -47,6 +47,7 @@ package protocol StateRecord: Hashable, Sendable {
   // The rest has defaults, which few kinds replace. The loops are requirements so that the
   // compiler specializes them for each kind.
 
+  static func count(in snapshot: ClusterSnapshot) -> Int
   init(_ key: Key, _ stored: Stored)
   func stored(with hash: RecordHash) -> Stored
   /// - Parameter scratch: A buffer, which is reused to save allocations.
