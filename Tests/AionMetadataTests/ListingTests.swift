@@ -22,6 +22,26 @@ struct ListingTests {
     }
   }
 
+  @Test(
+    "Keys are listed without their prefix, also between keys that are no ASCII",
+    arguments: PlaneKind.allCases, [false, true])
+  func names(on kind: PlaneKind, isReversed: Bool) async throws {
+    try await kind.run { tested in
+      let keys = (100..<400).map { $0.isMultiple(of: 7) ? "\($0)é" : "\($0)" }
+      let all = keys + (100..<300).map { "ü/\($0)" }
+      try await tested.plane.atomically { edit in
+        for key in all { try edit.put(1, at: key, in: numbers) }
+        // In their leaves the keys have less in common than the prefix.
+        for prefix in ["m/", "o/"] { try edit.put(1, at: "a", in: Keyspace<Int>(prefix)) }
+      }
+      let expected = isReversed ? all.reversed() : all
+      for limit in [1, 130, 1_000] {
+        let names = try await tested.plane.keys(numbers, reversed: isReversed, limit: limit)
+        #expect(names == Array(expected.prefix(limit)))
+      }
+    }
+  }
+
   @Test("A loop gets all entries before an invalid one, in order", arguments: PlaneKind.allCases)
   func invalid(on kind: PlaneKind) async throws {
     try await kind.run { tested in

@@ -12,7 +12,7 @@ package struct KeyLeaf: TreeLeaf {
   /// A longer value is kept outside, which costs about 60 bytes more.
   static let longestPackedValue = 192
 
-  private var records: PackedRecords
+  private(set) var records: PackedRecords
   /// The value at each place that is kept outside, and else an empty one. Usually the leaf has no
   /// such value, and then this array is empty.
   private var outside: [[UInt8]]
@@ -41,13 +41,6 @@ package struct KeyLeaf: TreeLeaf {
   func index(at place: Int) -> LogIndex { records.head(at: place).index }
 
   func value(at place: Int) -> [UInt8] { largeValue(at: place) ?? records.value(at: place) }
-
-  /// As `PackedRecords.read`. A large value is not read.
-  func read(
-    at place: Int, key: inout [UInt8], value: inout [UInt8], omitsValue: Bool
-  ) -> PackedRecords.Head {
-    records.read(at: place, key: &key, value: &value, omitsValue: omitsValue)
-  }
 
   /// Nil for a value that is packed.
   func largeValue(at place: Int) -> [UInt8]? {

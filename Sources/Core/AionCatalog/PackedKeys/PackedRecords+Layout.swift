@@ -212,8 +212,8 @@ extension UnsafeMutableRawBufferPointer {
   }
 
   @inline(__always)
-  fileprivate func put(contentsOf bytes: UnsafeRawBufferPointer, at offset: Int) {
-    precondition(offset + bytes.count <= count, "a write beyond a leaf")
+  func put(contentsOf bytes: UnsafeRawBufferPointer, at offset: Int) {
+    precondition(offset + bytes.count <= count, "a write beyond a buffer")
     guard let source = bytes.baseAddress, let start = baseAddress else { return }
     (start + offset).copyMemory(from: source, byteCount: bytes.count)
   }

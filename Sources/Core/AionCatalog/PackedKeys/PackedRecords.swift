@@ -61,6 +61,26 @@ struct PackedRecords: Sendable {
     }
   }
 
+  /// Appends keys as text, without their first `start` bytes. It stops before one that is no ASCII.
+  func appendASCIIKeys(at places: StrideTo<Int>, from start: Int, to names: inout [String]) {
+    reading { leaf in
+      let prefix = Bytes(rebasing: leaf.prefix.dropFirst(start))
+      guard prefix.reduce(0, |) < 0x80 else { return }
+      for place in places {
+        let suffix = Bytes(
+          rebasing: leaf[place].suffix.dropFirst(max(start - leaf.prefix.count, 0)))
+        guard suffix.reduce(0, |) < 0x80 else { return }
+        let length = prefix.count + suffix.count
+        names.append(
+          String(unsafeUninitializedCapacity: length) { text in
+            UnsafeMutableRawBufferPointer(text).put(contentsOf: prefix, at: 0)
+            UnsafeMutableRawBufferPointer(text).put(contentsOf: suffix, at: prefix.count)
+            return length
+          })
+      }
+    }
+  }
+
   /// Replaces the contents of two arrays, and so allocates nothing if they have room.
   func read(at place: Int, key: inout [UInt8], value: inout [UInt8], omitsValue: Bool) -> Head {
     reading { leaf in

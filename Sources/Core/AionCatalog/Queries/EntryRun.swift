@@ -51,11 +51,36 @@ package struct EntryRun: Sequence, IteratorProtocol, Sendable {
     return entry
   }
 
+  /// Takes the next keys as text, without their first `start` bytes, and with no entry in between.
+  /// It stops when there are `limit` names, or at a key that needs `next`: one that was fetched, or
+  /// is no ASCII.
+  package mutating func takeASCIIKeys(from start: Int, into names: inout [String], limit: Int) {
+    while fetched.isEmpty, names.count < limit, let rank = isReversed ? ranks.last : ranks.first {
+      advance(to: rank)
+      let before = names.count
+      let wanted = Swift.min(limit - before, count, isReversed ? place + 1 : leaf.count - place)
+      let places = stride(from: place, to: place + wanted * step, by: step)
+      leaf.records.appendASCIIKeys(at: places, from: start, to: &names)
+      let taken = names.count - before
+      ranks = isReversed ? ranks.dropLast(taken) : ranks.dropFirst(taken)
+      place += (taken - 1) * step
+      guard taken == wanted else { return }
+    }
+  }
+
+  private var step: Int { isReversed ? -1 : 1 }
+
+  /// - Parameter rank: That of the entry after the last one.
+  @inline(__always)
+  private mutating func advance(to rank: Int) {
+    place += step
+    if !(0..<leaf.count).contains(place) { (leaf, place) = tree.root.leaf(at: rank) }
+  }
+
   @inline(__always)
   private mutating func stored(at rank: Int) -> MetadataEntry {
-    place += isReversed ? -1 : 1
-    if !(0..<leaf.count).contains(place) { (leaf, place) = tree.root.leaf(at: rank) }
-    let head = leaf.read(at: place, key: &key, value: &value, omitsValue: omitsValues)
+    advance(to: rank)
+    let head = leaf.records.read(at: place, key: &key, value: &value, omitsValue: omitsValues)
     let large = omitsValues ? nil : leaf.largeValue(at: place)
     return MetadataEntry(
       database: head.database, key: key, value: large ?? value, index: head.index,

@@ -145,7 +145,9 @@ extension KeyspaceProtocol {
 extension Keyspace {
   fileprivate func names(of query: RangeQuery) -> RangeListing<String> {
     RangeListing(of: query) { [start = prefix.utf8.count] run, names, limit throws(ClusterError) in
-      while names.count < limit, let stored = run.next() {
+      while true {
+        run.takeASCIIKeys(from: start, into: &names, limit: limit)
+        guard names.count < limit, let stored = run.next() else { return }
         if let name = String(key: stored.key, from: start) {
           names.append(name)
         } else if let name = try key(stored: stored.key) {
