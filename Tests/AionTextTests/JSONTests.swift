@@ -14,7 +14,8 @@ struct JSONTests {
 
   @Test("A text is read as it was written, wherever its escapes stand")
   func roundTrip() throws {
-    let pieces = ["", "a", "plain", "\"", "\\", "'", "\n", "\u{7F}", "é", "\u{202E}", "😀"]
+    let long = [63, 64, 130].map { String(repeating: "x", count: $0) }
+    let pieces = long + ["", "a", "\"", "\\", "'", "\n", "\u{7F}", "é", "\u{202E}", "😀"]
     for text in pieces.flatMap({ a in pieces.flatMap { b in pieces.map { a + b + $0 } } }) {
       for escaping in [JSONEscaping.forTerminals, .asPostgres] {
         #expect(try line(JSONValue.text(text).written(escaping: escaping)).value == .text(text))

@@ -47,7 +47,7 @@ extension [UInt8] {
   /// The bytes as text on one line, from which `init(escaped:)` gets them back. A backslash is
   /// doubled. Unless all is visible UTF-8, each byte outside visible ASCII becomes `\xNN`.
   package var escaped: String {
-    if allSatisfy({ $0 >= 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\\") }) {
+    if hasOnly(0x20...0x7E, without: UInt8(ascii: "\\")) {
       return String(decoding: self, as: UTF8.self)
     }
     let text = String(validating: self, as: UTF8.self)

@@ -14,7 +14,7 @@ package enum JSONEscaping: Sendable {
     text.withUTF8 { utf8 in
       var rest = utf8[...]
       // Most of a text needs no escape, and is copied in runs.
-      while let end = rest.firstIndex(where: { !Self.isPlain($0) }) {
+      while let end = Self.firstEscape(in: rest) {
         bytes.append(contentsOf: UnsafeBufferPointer(rebasing: rest[..<end]))
         rest = rest[end...]
         rest = rest.dropFirst(writeFirstScalar(of: rest, to: &bytes))
@@ -24,8 +24,25 @@ package enum JSONEscaping: Sendable {
     bytes.append(UInt8(ascii: "\""))
   }
 
-  private static func isPlain(_ byte: UInt8) -> Bool {
-    byte >= 0x20 && byte < 0x7F && byte != UInt8(ascii: "\"") && byte != UInt8(ascii: "\\")
+  private static func firstEscape(in text: Slice<UnsafeBufferPointer<UInt8>>) -> Int? {
+    var start = text.startIndex
+    // The inner loop has no branch, so the compiler tests many bytes at once.
+    while text.endIndex - start >= 64 {
+      var found: UInt8 = 0
+      for offset in 0..<64 { found |= escapes(text.base[start &+ offset]) }
+      guard found == 0 else { break }
+      start += 64
+    }
+    return text[start...].firstIndex { escapes($0) != 0 }
+  }
+
+  /// Zero for a byte that is always written as it is.
+  @inline(__always)
+  private static func escapes(_ byte: UInt8) -> UInt8 {
+    let isUnprintable: UInt8 = byte &- 0x20 < 0x5F ? 0 : 1
+    let isQuote: UInt8 = byte == UInt8(ascii: "\"") ? 1 : 0
+    let isBackslash: UInt8 = byte == UInt8(ascii: "\\") ? 1 : 0
+    return isUnprintable | isQuote | isBackslash
   }
 
   /// - Returns: The number of its bytes in `utf8`.
