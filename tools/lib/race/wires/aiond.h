@@ -21,7 +21,7 @@ static void aionFrame(Link *link, uint32_t kind, uint64_t exchange, Bytes payloa
 static void aionHello(Link *link) {
   SCRATCH(hello);
   number(&hello, 1, 1), number(&hello, 2, 1), number(&hello, 6, 1 << 20),
-      nested(&hello, 9, text("peers")), number(&hello, 12, 5);
+      nested(&hello, 9, text("peers"));
   aionFrame(link, 1, 0, hello);
 }
 
