@@ -42,6 +42,7 @@ final class TaskScheduler: TaskExecutor, @unchecked Sendable {
   private var ready: [UnownedJob] = []
   private var timers = MinimumHeap<Timer>()
   private var timersSet = 0
+  private var globals: [ObjectIdentifier: AnyObject] = [:]
 
   init(seed: UInt64) { random = SplitMix64(seed: seed) }
 
@@ -96,6 +97,23 @@ extension TaskScheduler {
 // MARK: - What the copies call in place of the system
 
 extension TaskScheduler {
+  /// Stands for a global `Mutex`. Each world has its own for each type of value.
+  final class Global<Value> {
+    private var value: Value
+
+    private init(_ value: Value) { self.value = value }
+
+    static func of(_ first: Value) -> Global {
+      guard let current else { preconditionFailure("\(Value.self) is used outside a world") }
+      if let known = current.globals[ObjectIdentifier(Value.self)] as? Global { return known }
+      let new = Global(first)
+      current.globals[ObjectIdentifier(Value.self)] = new
+      return new
+    }
+
+    func withLock<Answer>(_ body: (inout Value) -> Answer) -> Answer { body(&value) }
+  }
+
   static var instant: ContinuousClock.Instant { origin + (current?.now ?? .zero) }
 
   static func wait(for time: Duration) async throws {
