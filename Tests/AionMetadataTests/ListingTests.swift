@@ -142,31 +142,8 @@ struct ListingTests {
 }
 
 /// A client whose member knows no marks, and has lost every pin.
-private struct PlaneWithoutMarks: QuerySender {
-  let group = InMemoryControlPlane()
-  let pinTickets = PinTickets(after: 0)
-
-  var now: WallTime { group.now }
-
-  func propose(_ batch: CommandBatch) throws(ClusterError) -> Applied { try group.propose(batch) }
-  func snapshot() -> ClusterSnapshot { group.snapshot() }
-  func renew(_ pin: StatePin, under prefix: MetadataKey) {}
-
-  func read<Answer: Sendable>(
-    _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
-  ) throws(ClusterError) -> Answer {
-    try body(snapshot())
-  }
-
-  func appliedPage(of interest: Interest, from index: LogIndex) throws(ClusterError) -> ChangePage {
-    throw .closed
-  }
-
-  func answer<Asked: StateQuery>(
-    to query: Asked, after settler: any Settler
-  ) throws(ClusterError) -> Asked.Answer {
-    try answer(to: query)
-  }
+private final class PlaneWithoutMarks: FakeClient {
+  let cluster = InMemoryControlPlane()
 
   func answer<Asked: StateQuery>(to query: Asked) throws(ClusterError) -> Asked.Answer {
     guard var understood = query as? MetadataQuery else { throw .closed }

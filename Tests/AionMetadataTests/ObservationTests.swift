@@ -202,41 +202,21 @@ struct ObservationTests {
 }
 
 /// Answers with one entry a page, and makes a transfer before each.
-private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
-  private let plain = InMemoryControlPlane()
-  var log: InMemoryLog { plain.log }
-  let pinTickets = PinTickets(after: 0)
+private final class RestlessPlane: FakeClient {
+  let cluster = InMemoryControlPlane()
   private let outage: ClusterError?
 
   init(outage: ClusterError? = nil) { self.outage = outage }
 
-  func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
-    if let outage, !outage.isForbidden { throw outage }
-    return try await plain.changePage(from: index)
-  }
-
-  func appliedPage(
-    of interest: Interest, from index: LogIndex
-  ) async throws(ClusterError) -> ChangePage {
-    guard let outage else { return try await changePage(from: index) }
-    guard outage.isForbidden, interest != .everything else { throw outage }
-    var changes = metadataChanges(prefix: Array("n/".utf8), from: index).makeAsyncIterator()
-    guard let change = try await changes.next() else { throw .closed }
-    var page = ChangePage(changes: [], through: change.index)
-    page.entries = [change]
-    return page
-  }
-
-  func renew(_ pin: StatePin, under prefix: MetadataKey) {}
-
-  func answer<Asked: StateQuery>(
-    to query: Asked, after settler: any Settler
-  ) async throws(ClusterError) -> Asked.Answer {
-    try await answer(to: query)
+  func watch(_ interest: Interest, from index: LogIndex, in era: Era) -> any PageReader {
+    if let outage, !outage.isForbidden || interest == .everything {
+      return FailedWatch(error: outage)
+    }
+    return ChangeWatch(interest, from: index, in: cluster.feed, era: era)
   }
 
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer {
-    try? await log.atomically { edit in
+    try? await cluster.atomically { edit in
       let first = try await edit.number("a")
       if outage == nil {
         // Starting again after each of these would never end.
@@ -244,13 +224,12 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
         try edit.deleteAll(from: Keyspace<Int>("n/b/"))
         try edit.deleteAll(from: numbers, after: "r1", before: "r3")
       } else {
-        // This plane has no feed, which would name the keys of a deleted prefix.
         try edit.delete("b/1", from: numbers)
       }
       try edit.put(first - 1, at: "a", in: numbers)
       try await edit.add(1, to: "c")
     }
-    let answer = try query.answer(from: log.snapshot())
+    let answer = try query.answer(from: snapshot())
     guard var page = answer as? MetadataPage, page.entries.count > 1 else { return answer }
     page.entries = [page.entries[0]]
     page.next = page.entries[0].key
@@ -260,14 +239,8 @@ private final class RestlessPlane: InMemoryPlane, ChangeSource, QuerySender {
 
 /// Answers with one entry a page, all from the state of the first, and writes another key after
 /// each. A new watch can begin only at the last few changes.
-private final class ForgetfulPlane: InMemoryPlane, ChangeSource, QuerySender, FilteringSource {
-  private struct Refusing: PageReader {
-    func next() async throws(ClusterError) -> ChangePage { throw .compacted(asked: 1, oldest: 2) }
-  }
-
-  let log = InMemoryLog()
-  let pinTickets = PinTickets(after: 0)
-  let era = Era.first
+private final class ForgetfulPlane: FakeClient {
+  let cluster = InMemoryControlPlane()
   private let kept: UInt64
   private let reads = Mutex<(pinned: ClusterSnapshot?, pages: Int)>((nil, 0))
 
@@ -276,31 +249,19 @@ private final class ForgetfulPlane: InMemoryPlane, ChangeSource, QuerySender, Fi
   var pages: Int { reads.withLock { $0.pages } }
 
   func watch(_ interest: Interest, from index: LogIndex, in era: Era) -> any PageReader {
-    guard index.rawValue + kept > log.snapshot().applied.rawValue else { return Refusing() }
-    return ChangeWatch(interest, from: index, in: feed, era: era)
-  }
-
-  func appliedPage(
-    of interest: Interest, from index: LogIndex
-  ) async throws(ClusterError) -> ChangePage {
-    try await watch(interest, from: index, in: era).next()
-  }
-
-  func renew(_ pin: StatePin, under prefix: MetadataKey) {}
-
-  func answer<Asked: StateQuery>(
-    to query: Asked, after settler: any Settler
-  ) async throws(ClusterError) -> Asked.Answer {
-    try await answer(to: query)
+    guard index.rawValue + kept > snapshot().applied.rawValue else {
+      return FailedWatch(error: .compacted(asked: 1, oldest: 2))
+    }
+    return ChangeWatch(interest, from: index, in: cluster.feed, era: era)
   }
 
   func answer<Asked: StateQuery>(to query: Asked) async throws(ClusterError) -> Asked.Answer {
     let state = reads.withLock { reads in
       let state = reads.pinned.flatMap { query.pin?.index == $0.applied ? $0 : nil }
-      reads = (state ?? log.snapshot(), reads.pages + 1)
-      return state ?? log.snapshot()
+      reads = (state ?? snapshot(), reads.pages + 1)
+      return state ?? snapshot()
     }
-    _ = try log.propose(CommandBatch([.putMetadata([1], value: [])]))
+    _ = try cluster.propose(CommandBatch([.putMetadata([1], value: [])]))
     let answer = try query.answer(from: state)
     guard var page = answer as? MetadataPage, page.entries.count > 1 else { return answer }
     page.entries = [page.entries[0]]

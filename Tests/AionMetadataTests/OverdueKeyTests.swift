@@ -82,7 +82,7 @@ struct OverdueKeyTests {
     let seen = try await plane.atomically { edit in
       let value = try await edit.get("a", from: numbers)
       // The process is frozen: time passes without a sweep.
-      plane._parts.expirer?.clock.advance(by: .hour)
+      plane._parts.store?.startedExpirer?.clock.advance(by: .hour)
       try edit.put(value ?? 0, at: "b", in: numbers)
       return value
     }
@@ -113,7 +113,7 @@ struct OverdueKeyTests {
     skew.withLock { $0 = .hour * 24 }
     #expect(try await plane.get("a", from: numbers) == 1)
     skew.withLock { $0 = .hour * -24 }
-    plane._parts.expirer?.clock.advance(by: .hour)
+    plane._parts.store?.startedExpirer?.clock.advance(by: .hour)
     #expect(try await plane.get("a", from: numbers) == nil)
   }
 

@@ -11,14 +11,12 @@ struct SettlingTests {
     { plane, name in try await plane.atomically { try await $0.number(name) > 0 } },
     { plane, name in
       // The `read` of these is synchronous.
-      let local =
-        plane.unwrapped(as: DurableControlPlane.self) != nil
-        || plane.unwrapped(as: CachedControlPlane.self) != nil
+      let local = plane._parts.feed != nil && plane._parts.store?.member == nil
       if local { _ = try await plane.tables(in: .default) }
       return try await plane.read { $0.role(named: name) != nil }
     },
     { plane, name in
-      let catalog = try #require(plane.unwrapped(as: (any ClusterCatalog).self))
+      let catalog = try #require((plane.wrappedPlane ?? plane) as? any ClusterCatalog)
       return try await catalog.role(named: name) != nil
     },
   ]

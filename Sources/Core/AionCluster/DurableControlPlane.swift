@@ -23,7 +23,7 @@ import Synchronization
 /// It is a Raft group with one voter. `MemberServer` of the product `AionServer` opens its
 /// directory as a member that others can join.
 public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer, ChangeSource, FeedOwner
+  CommandProposer, ChangeSource
 {
   /// The data directory.
   public let path: String
@@ -112,9 +112,11 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   }
 }
 
-extension DurableControlPlane: DirectoryOwner, StateOwner {}
+extension DurableControlPlane: LocalStore {
+  package var startedExpirer: Expirer? { expirer.ifStarted }
+  package var placer: (any ShardPlacer)? { sharding }
+  package var faults: (any InjectedFaults)? { fault }
 
-extension DurableControlPlane: ShardingOwner {
   package var sharding: ShardingConfiguration {
     get { settings.withLock { $0 } }
     set { settings.withLock { $0 = newValue } }
@@ -322,9 +324,7 @@ extension DurableControlPlane {
 
   /// Not for use outside this package.
   public var _parts: _PlaneParts {
-    _PlaneParts(
-      settler: unsettled, ownFeed: feed, ownState: self, numbers: numbers, expirer: expirer,
-      repeater: fault == nil ? nil : self)
+    _PlaneParts(.store(self), settler: unsettled, numbers: numbers)
   }
 
   /// The changes at `index` and after it, in order, as they are applied.

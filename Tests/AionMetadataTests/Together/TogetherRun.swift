@@ -24,7 +24,7 @@ final class TogetherRun {
   var watcher: TogetherWatcher?
   private var noted = LogIndex.zero
 
-  var plane: any ChangeSource & FeedOwner & ClusterCatalog { store.plane }
+  var plane: any ChangeSource & ClusterCatalog { store.plane }
   var now: WallTime { store.clock.wall }
 
   init(seed: UInt64, in folder: String) async throws {
@@ -91,7 +91,8 @@ final class TogetherRun {
 
   func noteKinds() {
     let state = store.state
-    let logged = try? plane.feed.newest(in: min(noted, state.applied).next..<state.applied.next)
+    let logged = try? plane._parts.feed?.newest(
+      in: min(noted, state.applied).next..<state.applied.next)
     commands.formUnion((logged?.changes ?? []).flatMap(\.batch.commands).map(\.kind))
     noted = state.applied
     for kind in ClusterSnapshot.recordKinds where kind.count(in: state) > 0 {

@@ -23,7 +23,7 @@ final class TogetherStore {
     disk.mark = 1
   }
 
-  var plane: any ChangeSource & FeedOwner & ClusterCatalog {
+  var plane: any ChangeSource & ClusterCatalog {
     if let embedded { return embedded }
     guard let member else { preconditionFailure("the store is closed") }
     return member

@@ -36,7 +36,8 @@ final class KeyCall: @unchecked Sendable {
   func run(on plane: some CommandProposer) async throws -> [[String]] {
     try await Self.$current.withValue(self) {
       guard isTransaction else { return [try await steps[0].run(on: plane)] }
-      return try await plane.atomically(attempts: 6) { edit in
+      let source = (plane as? KeyClient)?.forTransactions ?? plane
+      return try await source.atomically(attempts: 6) { edit in
         var answers: [[String]] = []
         for step in steps { answers.append(try await step.run(in: edit, after: answers)) }
         return answers

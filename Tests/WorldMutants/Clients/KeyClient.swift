@@ -24,7 +24,7 @@ final class KeyClient: Sendable {
 
 extension KeyClient: CommandProposer {
   var now: WallTime { link.now }
-  var _parts: _PlaneParts { writes._parts }
+  var _parts: _PlaneParts { _PlaneParts(.client(self), settler: writes, numbers: writes.numbers) }
 
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard let fenced = try fence(batch) else { return try await writes.propose(batch) }
@@ -43,7 +43,13 @@ extension KeyClient: CommandProposer {
 
 // MARK: - Queries
 
-extension KeyClient: QuerySender {
+extension KeyClient: ClusterClient {
+  var clusterMarks: ClusterMarks { ClusterMarks(id: nil, founding: nil) }
+
+  nonisolated(nonsending) func meetCluster() async {}
+
+  func shortfalls(of _: PlacementPolicy) -> [String] { [] }
+
   /// The group keeps no pinned state, which a reader must never rely on.
   func renew(_: StatePin, under _: MetadataKey) async {}
 
@@ -91,13 +97,9 @@ extension KeyClient: QuerySender {
 
 // MARK: - Transactions
 
-extension KeyClient: GroupClient {
+extension KeyClient {
   var connections: ObjectIdentifier { ObjectIdentifier(link) }
   var currentLog: LogOfClient { LogOfClient(cluster: nil, era: era) }
-
-  nonisolated(nonsending) func synchronizedCopy() async throws(ClusterError) -> ClusterSnapshot? {
-    profile.hasCopy ? try await link.snapshot() : nil
-  }
 
   nonisolated(nonsending) func send(
     _ read: CheckedRead, in _: Era
@@ -109,16 +111,43 @@ extension KeyClient: GroupClient {
     VersionPair(of: try await link.snapshot())
   }
 
-  nonisolated(nonsending) func commit(
-    _ batch: CommandBatch, in _: LogOfClient?, through plane: any CommandProposer
-  ) async throws(ClusterError) -> Applied {
-    try await plane.propose(batch)
+  /// With `hasCopy`, its transactions read a local copy.
+  var forTransactions: any CommandProposer { profile.hasCopy ? KeyCache(of: self) : self }
+}
+
+private final class KeyCache: CommandProposer, ClientCache {
+  private let client: KeyClient
+
+  init(of client: KeyClient) { self.client = client }
+
+  var now: WallTime { client.now }
+  var feed: ChangeFeed { client.link.group.feed }
+
+  var _parts: _PlaneParts {
+    _PlaneParts(
+      .client(client, cache: self), settler: client.writes, numbers: client.writes.numbers)
+  }
+
+  func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    try await client.propose(batch)
+  }
+
+  func read<Answer: Sendable>(
+    _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
+  ) async throws(ClusterError) -> Answer {
+    try await client.read(body)
+  }
+
+  func snapshot() async throws(ClusterError) -> ClusterSnapshot { try await client.snapshot() }
+
+  nonisolated(nonsending) func synchronizedCopy() async throws(ClusterError) -> ClusterSnapshot {
+    try await snapshot()
   }
 }
 
 // MARK: - Watching
 
-extension KeyClient: ChangeSource, FilteringSource {
+extension KeyClient: ChangeSource {
   private struct Watch: PageReader {
     let watch: ChangeWatch
     let link: KeyLink

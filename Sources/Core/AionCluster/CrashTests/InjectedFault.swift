@@ -4,7 +4,7 @@ import AionPlane
 import Synchronization
 
 /// The one fault of a run of a `CrashTest` that the program survives, as it would in a group.
-final class InjectedFault: Sendable {
+final class InjectedFault: InjectedFaults {
   /// The raw value is the millions of the crash point's number, and the rest is the `ordinal`.
   enum Kind: Int, CaseIterable {
     case lostWrite = 1
@@ -42,7 +42,9 @@ final class InjectedFault: Sendable {
   func hits(write batch: CommandBatch) -> Bool { kind.option == .unknownOutcomes && count(batch) }
 
   /// Counts a transaction whose closure has run for the first time.
-  func hits(closureWriting batch: CommandBatch) -> Bool { kind == .repeatedClosure && count(batch) }
+  func repeatsClosure(writing batch: @autoclosure () -> CommandBatch) -> Bool {
+    kind == .repeatedClosure && count(batch())
+  }
 
   /// Counts a write once for each hold that it is under.
   ///
@@ -78,17 +80,7 @@ final class InjectedFault: Sendable {
   }
 }
 
-extension DurableControlPlane: ClosureRepeater {
-  package func repeatsClosure(writing batch: @autoclosure () -> CommandBatch) -> Bool {
-    fault?.hits(closureWriting: batch()) ?? false
-  }
-}
-
-extension DurableControlPlane: HoldBreaker {
-  package func hasBrokenHold(takenAt index: LogIndex) -> Bool {
-    fault?.hasBrokenHold(takenAt: index) ?? false
-  }
-
+extension DurableControlPlane {
   /// Deletes the keys of a hold that the batch is under, if that is the fault of this run. The
   /// batch then fails its own condition, as it would in a group.
   @inline(never)

@@ -1,5 +1,6 @@
 public import AionModel
 package import AionNode
+import AionPlacement
 public import AionPlane
 
 extension ReplicatedControlPlane {
@@ -41,9 +42,7 @@ extension ReplicatedControlPlane {
 
   /// Not for use outside this package.
   public var _parts: _PlaneParts {
-    _PlaneParts(
-      settler: unsettled, ownFeed: feed, numbers: numbers, expirer: expirer, confirmsReads: true,
-      cluster: self)
+    _PlaneParts(.store(self), settler: unsettled, numbers: numbers)
   }
 
   /// Does the same as `confirmRead()`, with a callback, for callers without a task.
@@ -137,7 +136,17 @@ extension ReplicatedControlPlane {
   package var electionTimeout: Duration { board.group.electionTimeout }
 }
 
-extension ReplicatedControlPlane: ClusterHandle {
+extension ReplicatedControlPlane: LocalStore, ClusterHandle {
+  package var startedExpirer: Expirer? { expirer }
+  package var member: (any ClusterHandle)? { self }
+  package var placer: (any ShardPlacer)? { sharding }
+
+  package func readInPlace<Answer: Sendable>(
+    _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
+  ) throws(ClusterError) -> Answer {
+    try catalog.read(body)
+  }
+
   package var clusterMarks: ClusterMarks {
     ClusterMarks(id: identity.cluster, founding: foundingMarks)
   }

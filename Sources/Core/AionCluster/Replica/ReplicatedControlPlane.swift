@@ -20,7 +20,7 @@ import Synchronization
 /// The application provides the network: it passes received envelopes to `receive`, and sends those
 /// that the `ReplicaDelegate` gets.
 public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer, ChangeSource, FeedOwner, ShardingOwner
+  CommandProposer, ChangeSource
 {
   /// The data directory.
   public let path: String

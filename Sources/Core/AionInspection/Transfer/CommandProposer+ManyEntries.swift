@@ -11,7 +11,7 @@ extension CommandProposer {
     at keys: [[UInt8]], in database: DatabaseID
   ) async throws(ClusterError) -> [Int: MetadataEntry] {
     var found: [Int: MetadataEntry] = [:]
-    guard isServerClient else {
+    guard _parts.client != nil else {
       let state = try await currentState(for: .anything, showing: .keys(keys, in: database))
       try state.requireMetadata(in: database)
       for (place, key) in keys.enumerated() { found[place] = state.metadata(key, in: database) }

@@ -78,7 +78,7 @@ extension UndoPlan {
     _ indexes: inout Indexes, after checked: inout LogIndex, with entries: UndoneEntries,
     on plane: any CommandProposer
   ) async throws(ClusterError) -> Bool {
-    guard !indexes.isEmpty, let source = plane as? any ChangeSource else { return false }
+    guard !indexes.isEmpty, let source = plane.changeSource else { return false }
     let places = Array(indexes.keys)
     let present = try await plane.entries(at: places.map { keys[$0].key.bytes }, in: range.database)
     guard present.count == places.count else { return false }

@@ -69,7 +69,7 @@ extension CommandProposer {
     var owner = HoldOwner(
       name: name, token: String(UInt128.random(in: 0 ... .max), radix: 16),
       ttlMillis: UInt32((ttl + timeToEnd) / .milliseconds(1)))
-    owner.directory = unwrapped(as: (any DirectoryOwner).self)?.directoryMark
+    owner.directory = _parts.store?.directoryMark
     HoldClaim.tokensInUse.withLock { [owner] in _ = $0.insert(owner.token) }
     defer { HoldClaim.tokensInUse.withLock { [owner] in _ = $0.remove(owner.token) } }
     var claim = HoldClaim(key, in: owners, by: owner, ttl: ttl, on: self)

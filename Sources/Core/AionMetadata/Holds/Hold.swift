@@ -93,7 +93,7 @@ public final class Hold: Sendable {
   }
 
   private var isBrokenByTest: Bool {
-    claim.plane.unwrapped(as: (any HoldBreaker).self)?.hasBrokenHold(takenAt: index) ?? false
+    claim.plane._parts.store?.faults?.hasBrokenHold(takenAt: index) ?? false
   }
 
   /// Reads the key, and returns the loss if the hold is gone. It ignores other errors, such as an

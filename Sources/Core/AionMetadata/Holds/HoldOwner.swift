@@ -9,7 +9,7 @@ public struct HoldOwner: Codable, Hashable, Sendable {
   /// Counts the attempts to take the hold, or its renewals. It makes each written value differ from
   /// the last, because a rival in another language may compare values and not indexes.
   package var renewal: UInt64?
-  /// Set if the holder has the store embedded: `DirectoryOwner.directoryMark`.
+  /// Set if the holder has the store embedded: `LocalStore.directoryMark`.
   package var directory: String?
 
   package init(name: String, token: String, ttlMillis: UInt32) {

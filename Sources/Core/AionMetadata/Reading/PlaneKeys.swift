@@ -12,7 +12,7 @@ struct PlaneKeys: KeySource {
       edit throws(ClusterError) -> [UInt8]? in try await edit.value(of: key, readAs: type)
     }
     if let joined { return joined }
-    guard plane._parts.ownFeed != nil else {
+    guard plane._parts.store != nil else {
       return try await plane.read(MetadataQuery(key: key)).entries.first?.value
     }
     return try await plane.read(.keys(.key(key))) { state throws(ClusterError) in

@@ -36,7 +36,7 @@ final class RenewedKey: Sendable {
     let identity = plane.identity
     return GroupName(
       plane: identity == .hidden(nil) ? .hidden(ObjectIdentifier(self)) : identity,
-      isClient: plane.isServerClient, ttl: ttl)
+      isClient: plane._parts.client != nil, ttl: ttl)
   }
 
   /// - Parameter stop: Called once if the key is lost.

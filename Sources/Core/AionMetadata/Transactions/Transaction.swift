@@ -45,13 +45,13 @@ final class Transaction {
     }
     defer { turn?.end() }
     var conflicts = 0
-    var repeater = attempts > 1 ? source.repeater : nil
+    var faults = attempts > 1 ? source.faults : nil
     while true {
       try await source.begin()
       let attempt = Attempt(on: source)
       let outcome = await outcome(of: body, in: attempt)
       let (draft, ofEdit) = await attempt.finish()
-      if repeater.take()?.repeatsClosure(writing: draft.batch) == true { continue }
+      if faults.take()?.repeatsClosure(writing: draft.batch) == true { continue }
       let hasReturned = if case .success = outcome { true } else { false }
       // The closure may have caught the error of its edit.
       let failure: ClusterError? =

@@ -35,7 +35,7 @@ final class TransactionSource: @unchecked Sendable {
         return nil
       }
       let entry = snapshot.metadata(key.bytes, in: key.database)
-      if let deadline = entry?.expiry?.deadline, let expirer = plane._parts.expirer,
+      if let deadline = entry?.expiry?.deadline, let expirer = plane._parts.store?.startedExpirer,
         deadline <= expirer.horizon
       {
         return nil
@@ -56,9 +56,10 @@ final class TransactionSource: @unchecked Sendable {
   let plane: any CommandProposer
   /// The handle of `plane`, which its wrappers share.
   let handle: PlaneHandle
-  let client: (any GroupClient)?
-  let repeater: (any ClosureRepeater)?
-  private let stateOwner: (any StateOwner)?
+  let client: (any ClusterClient)?
+  let faults: (any InjectedFaults)?
+  private let cache: (any ClientCache)?
+  private let loneStore: (any LocalStore)?
   /// The feed of changes, if the control plane is in this process; nil for a client.
   private let feed: ChangeFeed?
   /// The state that this attempt reads; nil before its first read, and if members answer the reads.
@@ -80,13 +81,12 @@ final class TransactionSource: @unchecked Sendable {
     self.plane = plane
     self.log = log
     let parts = plane._parts
-    repeater = parts.repeater
-    stateOwner = parts.ownState
-    let ownFeed = parts.ownFeed
-    client = ownFeed == nil ? plane.unwrapped(as: (any GroupClient).self) : nil
-    feed = client == nil ? ownFeed ?? plane.unwrapped(as: (any FeedOwner).self)?.feed : nil
-    let known = client?.connections ?? feed.map { ObjectIdentifier($0) }
-    handle = PlaneHandle(known.map(PlaneIdentity.known) ?? plane.identity, cluster: parts.cluster)
+    client = parts.client
+    faults = parts.store?.faults
+    cache = if case .client(_, let cache) = parts.kind { cache } else { nil }
+    loneStore = parts.loneStore
+    feed = parts.store?.feed
+    handle = plane.handle
   }
 
   var identity: PlaneIdentity { handle.identity }
@@ -157,12 +157,12 @@ final class TransactionSource: @unchecked Sendable {
     var held: HeldState
     if read.checkedAt != nil, let state {
       held = state
-    } else if let stateOwner {
-      held = try stateOwner.readInPlace { HeldState($0) }
+    } else if let loneStore {
+      held = try loneStore.readInPlace { HeldState($0) }
     } else {
       held = try await plane.read(.nothing) { HeldState($0) }
     }
-    if !held.snapshot.expiries.isEmpty, let expirer = plane._parts.expirer,
+    if !held.snapshot.expiries.isEmpty, let expirer = plane._parts.store?.startedExpirer,
       case let suspects = held.suspects(of: read, by: expirer), !suspects.isEmpty
     {
       try await expirer.deleteOverdue(in: suspects)
@@ -175,13 +175,15 @@ final class TransactionSource: @unchecked Sendable {
   /// Reads through a client. If the client moves to a restored or new group during the first read,
   /// that read is repeated there. After the first answer, such a move ends the transaction.
   nonisolated(nonsending) private func answer(
-    to read: CheckedRead, by client: some GroupClient
+    to read: CheckedRead, by client: some ClusterClient
   ) async throws(ClusterError) -> CheckedRead.Answer {
     while true {
       let before = log ?? client.currentLog
       let outcome: Result<CheckedRead.Answer, ClusterError>
       do throws(ClusterError) {
-        if read.checkedAt == nil { state = try await client.synchronizedCopy().map(HeldState.init) }
+        if read.checkedAt == nil {
+          state = try await (cache?.synchronizedCopy()).map(HeldState.init)
+        }
         // A cache cannot tell whether a deadline has passed, so a member answers from here on.
         if state?.suspects(of: read, by: nil).isEmpty == false { state = nil }
         if let state {
@@ -205,7 +207,7 @@ final class TransactionSource: @unchecked Sendable {
   /// check, so a long list of conditions is left out. If each request repeated them all, the cost
   /// of a transaction would grow with the square of its reads.
   nonisolated(nonsending) private func send(
-    _ read: CheckedRead, by client: some GroupClient, in era: Era
+    _ read: CheckedRead, by client: some ClusterClient, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer {
     if read.pin != nil, read.conditions.count > Self.fewConditions, !hasLostPin {
       var unchecked = read
@@ -270,10 +272,21 @@ final class TransactionSource: @unchecked Sendable {
 
   nonisolated(nonsending) func commit(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     try requireSettled(.transaction)
-    if let client {
-      return try await client.commit(batch, in: log, through: plane)
-    }
+    guard client == nil else { return try await commitThroughClient(batch) }
     return try await plane.propose(
       batch.hasUnplacedTables ? plane.placingNewTables(of: batch) : batch)
+  }
+
+  /// The batch applies only in the log that the transaction has read, and never in a cluster that
+  /// was restored or bootstrapped again since.
+  @inline(never)
+  nonisolated(nonsending) private func commitThroughClient(
+    _ batch: CommandBatch
+  ) async throws(ClusterError) -> Applied {
+    try await LogOfClient.$required.withValue(log) { () -> BatchOutcome in
+      do throws(ClusterError) { return .success(try await plane.propose(batch)) } catch {
+        return .failure(error)
+      }
+    }.get()
   }
 }

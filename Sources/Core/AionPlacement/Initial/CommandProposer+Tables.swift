@@ -59,24 +59,17 @@ extension CommandProposer {
   public func placingNewTables(
     of batch: CommandBatch, by settings: ShardingConfiguration = ShardingConfiguration()
   ) async throws(ClusterError) -> CommandBatch {
-    if isServerClient { return batch }
-    var settings = settings
-    if let own = unwrapped(as: (any ShardingOwner).self), settings == ShardingConfiguration() {
-      settings = own.sharding
-    }
-    try settings.check()
-    return try batch.placingNewTables(in: try await currentState(for: .nothing), by: settings)
+    guard _parts.client == nil else { return batch }
+    let own = settings == ShardingConfiguration() ? _parts.store?.placer : nil
+    return try (own ?? settings).placing(batch, in: try await currentState(for: .nothing))
   }
 }
 
-/// A control plane in this process that has settings of its own.
-package protocol ShardingOwner: PolicyChecker {
-  var sharding: ShardingConfiguration { get }
-}
-
-extension ShardingOwner {
-  package func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String] {
-    let state = try await currentState(for: .nothing)
-    return sharding.policy.overridden(by: policy, in: state).shortfalls(on: state.nodes())
+extension ShardingConfiguration: ShardPlacer {
+  package func placing(
+    _ batch: CommandBatch, in state: ClusterSnapshot
+  ) throws(ClusterError) -> CommandBatch {
+    try check()
+    return try batch.placingNewTables(in: state, by: self)
   }
 }

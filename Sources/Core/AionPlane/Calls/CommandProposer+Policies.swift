@@ -1,11 +1,6 @@
 import AionCatalog
 public import AionModel
 
-/// A control plane that checks policies itself, because settings may have attributes of nodes.
-package protocol PolicyChecker: CommandProposer {
-  func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String]
-}
-
 extension CommandProposer {
   /// Stores a policy, in place of the one with its name. Maintenance then moves the replicas of the
   /// shards to which it is attached.
@@ -25,12 +20,12 @@ extension CommandProposer {
     try policy.check()
     if !accepting {
       let missing: [String]
-      if let checker = unwrapped(as: (any PolicyChecker).self) {
-        missing = try await checker.shortfalls(of: policy)
+      if let client = _parts.client {
+        missing = try await client.shortfalls(of: policy)
       } else {
         let state = try await currentState(for: .nothing)
-        let rules = ReplicaPlacementPolicy().overridden(by: policy, in: state)
-        missing = rules.shortfalls(on: state.nodes())
+        let settings = _parts.store?.placer?.policy ?? ReplicaPlacementPolicy()
+        missing = settings.overridden(by: policy, in: state).shortfalls(on: state.nodes())
       }
       guard missing.isEmpty else { throw Refusals.policyUnsatisfiable((policy.name, missing)) }
     }

@@ -4,7 +4,7 @@ package import AionModel
 /// What tells one cluster from all others, as far as a client or a member knows it.
 package struct ClusterMarks: Sendable {
   private let id: ClusterID?
-  /// Nil before a client has met a member, and for a member of an early release.
+  /// Nil before a client has met a member.
   private let founding: FoundingMarks?
 
   package init(id: ClusterID?, founding: FoundingMarks?) {
@@ -40,5 +40,8 @@ package struct PlaneHandle: Sendable {
 }
 
 extension CommandProposer {
-  package var handle: PlaneHandle { PlaneHandle(identity, cluster: _parts.cluster) }
+  package var handle: PlaneHandle {
+    let parts = _parts
+    return PlaneHandle(identity, cluster: parts.client ?? parts.store?.member)
+  }
 }

@@ -13,21 +13,14 @@ package enum PlaneIdentity: Hashable, Sendable {
   }
 }
 
-/// A control plane that shares its connections to a group with others.
-package protocol ConnectionSharer {
-  /// The same for all of them.
-  var connections: ObjectIdentifier { get }
-}
-
 extension CommandProposer {
   package var identity: PlaneIdentity {
-    if let feed = _parts.ownFeed { return .known(ObjectIdentifier(feed)) }
-    if let wrappedPlane { return wrappedPlane.identity }
-    if let client = self as? any ConnectionSharer { return .known(client.connections) }
-    if let owner = self as? any FeedOwner { return .known(ObjectIdentifier(owner.feed)) }
-    if let log = (self as? any InMemoryPlane)?.log ?? self as? InMemoryLog {
-      return .known(ObjectIdentifier(log.feed))
+    switch _parts.kind {
+    case .store(let store): .known(ObjectIdentifier(store.feed))
+    case .client(let client, _): .known(client.connections)
+    case .custom:
+      wrappedPlane?.identity
+        ?? .hidden(Self.self is AnyClass ? ObjectIdentifier(self as AnyObject) : nil)
     }
-    return .hidden(Self.self is AnyClass ? ObjectIdentifier(self as AnyObject) : nil)
   }
 }

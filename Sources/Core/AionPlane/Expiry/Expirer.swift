@@ -59,6 +59,8 @@ package final class Expirer: Sendable {
   @inline(__always)
   package var isStarted: Bool { hasStarted.load(ordering: .acquiring) }
 
+  package var ifStarted: Expirer? { isStarted ? self : nil }
+
   /// Sweeps again and again from now on. A store that has no expiring key need not call it.
   package func start() {
     guard !isStarted else { return }

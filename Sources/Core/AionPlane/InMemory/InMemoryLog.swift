@@ -9,7 +9,7 @@ import Synchronization
 @_documentation(visibility: internal)
 public final class InMemoryLog: CommandProposer {
   private let state: Mutex<ClusterState>
-  let feed: ChangeFeed
+  package let feed: ChangeFeed
   let numbers = NumberBlocks()
   private let clock: KeyClock
   private let start: LogIndex
@@ -37,9 +37,7 @@ public final class InMemoryLog: CommandProposer {
   public var now: WallTime { clock.wall }
 
   /// Not for use outside this package.
-  public var _parts: _PlaneParts {
-    _PlaneParts(settler: nil, ownState: self, numbers: numbers, expirer: ownExpirer.withLock { $0 })
-  }
+  public var _parts: _PlaneParts { _PlaneParts(.store(self), numbers: numbers) }
 
   var expirer: Expirer {
     ownExpirer.withLock { own in
@@ -113,7 +111,9 @@ public final class InMemoryLog: CommandProposer {
   }
 }
 
-extension InMemoryLog: StateOwner {}
+extension InMemoryLog: LocalStore {
+  package var startedExpirer: Expirer? { ownExpirer.withLock { $0?.ifStarted } }
+}
 
 private struct Expiring: ExpiringLog {
   weak var log: InMemoryLog?

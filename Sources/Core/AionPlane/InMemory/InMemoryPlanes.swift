@@ -48,7 +48,7 @@ extension InMemoryLog {
 
 /// A volatile control plane with all contracts, for tests and for engines that run alone.
 public final class InMemoryControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  InMemoryPlane, ChangeSource, FeedOwner
+  InMemoryPlane, ChangeSource
 {
   public let log: InMemoryLog
 
@@ -57,7 +57,7 @@ public final class InMemoryControlPlane: ControlPlane, ClusterCatalog, TxnCoordi
 }
 
 /// A volatile catalog of databases and roles.
-public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, ChangeSource, FeedOwner {
+public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, ChangeSource {
   public let log: InMemoryLog
 
   /// - Parameter log: Pass that of another control plane in memory to share its state.
@@ -66,7 +66,7 @@ public final class InMemoryClusterCatalog: ClusterCatalog, InMemoryPlane, Change
 
 /// A volatile transaction coordinator. If it shares the log of a control plane, it takes the
 /// leaders of shards from there. If not, the participants must name them.
-public final class InMemoryTxnCoordinator: TxnCoordinator, InMemoryPlane, ChangeSource, FeedOwner {
+public final class InMemoryTxnCoordinator: TxnCoordinator, InMemoryPlane, ChangeSource {
   public let log: InMemoryLog
 
   /// - Parameter log: Pass that of another control plane in memory to share its state.

@@ -24,7 +24,7 @@ extension CommandProposer {
     query.mark = position?.mark
     var page: MetadataPage
     var number = position?.ticket
-    if let sender = querySender {
+    if let sender = _parts.querySender {
       let ticket = number == nil ? sender.pinTickets.take() : nil
       number = number ?? ticket?.number
       page = try await PageSource.member(sender, after: pendingSettler).page(
@@ -39,7 +39,7 @@ extension CommandProposer {
   }
 
   private func pageOfOwnState(for query: MetadataQuery) async throws(ClusterError) -> MetadataPage {
-    let feed = unwrapped(as: (any FeedOwner).self)?.feed
+    let feed = _parts.feed
     if let kept = query.mark.flatMap({ feed?.listedState(at: $0.readAt) }) {
       let page = try query.answer(from: kept)
       feed?.note(pageOf: kept, listings: page.next == nil ? -1 : 0)

@@ -4,13 +4,13 @@ package import AionModel
 /// Where the pages of one listing come from.
 package enum PageSource: Sendable {
   case state(ClusterSnapshot)
-  case member(any QuerySender, after: (any Settler)? = nil)
+  case member(any ClusterClient, after: (any Settler)? = nil)
 
   /// - Parameter keys: The keys that must not be overdue; by default all of the scope.
   package init(
     _ plane: some CommandProposer, for scope: ReadScope, showing keys: VisibleKeys? = nil
   ) async throws(ClusterError) {
-    if let sender = plane.querySender {
+    if let sender = plane._parts.querySender {
       self = .member(sender, after: scope == .nothing ? nil : plane.pendingSettler)
     } else {
       self = .state(try await plane.currentState(for: scope, showing: keys))

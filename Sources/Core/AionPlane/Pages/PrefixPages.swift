@@ -7,7 +7,7 @@ package struct PrefixPages: Sendable {
   private final class Renewal: Sendable {
     private let task: Task<Void, Never>
 
-    init(of pin: StatePin, under prefix: MetadataKey, by sender: any QuerySender) {
+    init(of pin: StatePin, under prefix: MetadataKey, by sender: any ClusterClient) {
       // Detached, so that it has neither the deadline nor the transaction of the caller.
       task = Task.detached { await sender.renew(pin, under: prefix) }
     }

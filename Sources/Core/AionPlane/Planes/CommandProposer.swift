@@ -111,14 +111,10 @@ extension CommandProposer {
   /// By default a control plane wraps none.
   public var wrappedPlane: (any CommandProposer)? { nil }
 
-  /// This control plane, or else the first of this kind that it wraps. Every ability beyond the
-  /// requirements above is looked up here, so that no wrapper hides one.
-  package func unwrapped<Kind>(as kind: Kind.Type) -> Kind? {
-    self as? Kind ?? wrappedPlane?.unwrapped(as: kind)
+  /// This control plane if it has changes, or else the first that it wraps which has.
+  package var changeSource: (any ChangeSource)? {
+    self as? any ChangeSource ?? wrappedPlane?.changeSource
   }
-
-  /// Whether its writes go to a server.
-  package var isServerClient: Bool { unwrapped(as: (any ServerClient).self) != nil }
 
   /// Proposes a batch of one command.
   @inlinable @inline(__always)
@@ -150,6 +146,3 @@ extension CommandProposer {
     }
   }
 }
-
-/// A control plane whose writes go to a server, which places the shards of new tables.
-package protocol ServerClient: CommandProposer {}

@@ -1,56 +1,68 @@
 package import AionCatalog
 package import AionModel
 
-/// A control plane whose own state is always the newest.
-package protocol StateOwner: AnyObject, Sendable {
-  /// Runs `body` under the state's lock, which saves a copy of the state. So `body` must be short,
-  /// and must not call the program's code, which might take the lock again.
-  func readInPlace<Answer: Sendable>(
-    _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
-  ) throws(ClusterError) -> Answer
-}
-
-/// A control plane that can have a closure run again without a conflict, as `CrashTest` does.
-package protocol ClosureRepeater: AnyObject, Sendable {
-  /// Asked once for each transaction, after the first run of its closure.
-  func repeatsClosure(writing batch: @autoclosure () -> CommandBatch) -> Bool
-}
-
-/// Not for use outside this package. What each read and transaction needs of a control plane.
+/// Not for use outside this package. A control plane says here what it is.
+///
+/// All calls are written once, on `CommandProposer`, but the way to an answer differs. A `get`
+/// looks into the tree of an embedded store, and sends a query from a client. On a type that the
+/// library does not know, it can only use `read`. A wrapper has the parts of its `wrappedPlane`.
 public struct _PlaneParts: Sendable {
+  package enum Kind: Sendable {
+    /// Its log is in this process: in memory, embedded, or that of a member.
+    case store(any LocalStore)
+    /// Its writes go to a cluster, and so do its reads, unless it has a cache.
+    case client(any ClusterClient, cache: (any ClientCache)? = nil)
+    /// A program's own type that names no `wrappedPlane`.
+    case custom
+  }
+
+  package let kind: Kind
   let settler: (any Settler)?
-  /// Set only if the log is in this process, so that no server has to be looked for.
-  package let ownFeed: ChangeFeed?
-  package let ownState: (any StateOwner)?
   /// Nil for a program's own type, which then reserves each number by itself.
   package let numbers: NumberBlocks?
-  /// Nil unless the log is in this process.
-  package let expirer: Expirer?
-  /// Whether its `read` waits for all overdue keys, unless `ReadScope.ofClosure` says otherwise.
-  package let confirmsReads: Bool
-  /// Nil unless it is a client or a member.
-  package let cluster: (any ClusterHandle)?
-  /// Nil outside a `CrashTest`.
-  package let repeater: (any ClosureRepeater)?
 
-  package init(
-    settler: (any Settler)?, ownFeed: ChangeFeed? = nil,
-    ownState: (any StateOwner)? = nil, numbers: NumberBlocks? = nil,
-    expirer: Expirer? = nil, confirmsReads: Bool = false, cluster: (any ClusterHandle)? = nil,
-    repeater: (any ClosureRepeater)? = nil
-  ) {
-    self.repeater = repeater
-    self.cluster = cluster
-    self.expirer = expirer
-    self.confirmsReads = confirmsReads
-    self.numbers = numbers
+  package init(_ kind: Kind, settler: (any Settler)? = nil, numbers: NumberBlocks? = nil) {
+    self.kind = kind
     self.settler = settler
-    self.ownFeed = ownFeed
-    self.ownState = ownState
+    self.numbers = numbers
+  }
+
+  package var store: (any LocalStore)? { if case .store(let store) = kind { store } else { nil } }
+
+  package var client: (any ClusterClient)? {
+    if case .client(let client, _) = kind { client } else { nil }
+  }
+
+  /// The client, if it has no cache, so that members answer its queries.
+  var querySender: (any ClusterClient)? {
+    if case .client(let client, cache: nil) = kind { client } else { nil }
+  }
+
+  /// The recent changes, if the state is in this process.
+  package var feed: ChangeFeed? {
+    switch kind {
+    case .store(let store): store.feed
+    case .client(_, let cache): cache?.feed
+    case .custom: nil
+    }
+  }
+
+  /// The store, unless it is a member, whose state may lack acknowledged writes.
+  package var loneStore: (any LocalStore)? {
+    if case .store(let store) = kind, store.member == nil { store } else { nil }
+  }
+
+  /// Whether its `read` asks a majority, and waits for all overdue keys unless
+  /// `ReadScope.ofClosure` says otherwise.
+  var confirmsReads: Bool {
+    switch kind {
+    case .store(let store): store.member != nil
+    case .client(_, let cache): cache == nil
+    case .custom: false
+    }
   }
 }
 
 extension CommandProposer {
-  /// Follows `wrappedPlane` as `unwrapped(as:)` does, without the cost of a cast for each read.
-  public var _parts: _PlaneParts { wrappedPlane?._parts ?? _PlaneParts(settler: nil) }
+  public var _parts: _PlaneParts { wrappedPlane?._parts ?? _PlaneParts(.custom) }
 }

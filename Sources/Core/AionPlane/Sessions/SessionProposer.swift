@@ -69,9 +69,7 @@ package final class SessionProposer<Base: CommandProposer>: CommandProposer, Con
 
   /// Not for use outside this package.
   package var _parts: _PlaneParts {
-    let inner = base._parts
-    return _PlaneParts(
-      settler: self, numbers: numbers, expirer: inner.expirer, confirmsReads: inner.confirmsReads)
+    _PlaneParts(base._parts.kind, settler: self, numbers: numbers)
   }
 
   /// Reads through the other proposer, once and without a session.

@@ -38,12 +38,12 @@ extension CommandProposer {
   ) async throws(ClusterError) -> Answer {
     guard Enclosure.current == nil else { return try await readEnclosed(scope, keys, body) }
     let parts = _parts
-    if let expirer = parts.expirer, expirer.isStarted {
+    if let expirer = parts.store?.startedExpirer {
       return try await read(scope, showing: keys ?? VisibleKeys(scope), by: expirer, body)
     }
-    guard parts.confirmsReads || parts.settler?.hasUnsettledWrites == true else {
-      if let own = parts.ownState { return try own.readInPlace(body) }
-      return try await read(body)
+    if parts.settler?.hasUnsettledWrites != true {
+      if let store = parts.loneStore { return try store.readInPlace(body) }
+      if !parts.confirmsReads { return try await read(body) }
     }
     return try await readAsLibrary(scope, body)
   }
@@ -88,7 +88,7 @@ extension CommandProposer {
   ) async throws(ClusterError) -> Answer {
     let settler = pendingSettler
     let parts = _parts
-    if settler == nil, let own = parts.ownState { return try own.readInPlace(body) }
+    if settler == nil, let store = parts.loneStore { return try store.readInPlace(body) }
     guard settler != nil || parts.confirmsReads else { return try await read(body) }
     try await settler?.settle(before: scope)
     return try await ReadScope.$ofClosure.withValue(.nothing) {

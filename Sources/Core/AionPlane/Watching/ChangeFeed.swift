@@ -42,6 +42,7 @@ package final class ChangeFeed: Sendable {
     state = Mutex(State(history: history, through: start, era: era))
   }
 
+  var era: Era { state.withLock { $0.era } }
   /// The last index that was applied and published.
   package var published: LogIndex { state.withLock { $0.through } }
   /// How often a change has woken a watcher.
@@ -174,7 +175,7 @@ extension ChangeFeed.State {
 extension ChangeFeed {
   /// A stream that does not keep its control plane alive.
   package func stream(from index: LogIndex) -> ChangeStream {
-    ChangeStream(start: PageCursor(at: index) { ChangeWatch(.everything, from: $0, in: self) })
+    ChangeStream(start: WatchCursor(at: index) { ChangeWatch(.everything, from: $0, in: self) })
   }
 
   /// As `ChangeSource.changePage`.
@@ -196,18 +197,5 @@ extension ChangeFeed {
       return bytes < 1 << 20
     }
     return (try Array(newest).decoded(), newest.count < kept.count)
-  }
-}
-
-/// A control plane with a feed in this process.
-package protocol FeedOwner: FilteringSource {
-  var feed: ChangeFeed { get }
-}
-
-extension FeedOwner {
-  package var era: Era { feed.state.withLock { $0.era } }
-
-  package func watch(_ interest: Interest, from index: LogIndex, in era: Era) -> any PageReader {
-    ChangeWatch(interest, from: index, in: feed, era: era)
   }
 }

@@ -2,8 +2,8 @@ import AionCatalog
 package import AionModel
 import Synchronization
 
-/// Applies an interest at the reader's end, to consecutive changes that came without summaries:
-/// from a member before release 0.6.0, or from a `ChangeSource` of another package.
+/// Applies an interest at the reader's end, to consecutive changes that came without summaries,
+/// as from a `ChangeSource` of another package.
 ///
 /// It goes by what the commands name, and passes a change when in doubt.
 package struct ChangeSieve: Sendable {
@@ -19,18 +19,11 @@ package struct ChangeSieve: Sendable {
     needsState = interest.filters.contains { $0.databaseID == nil }
   }
 
-  /// Fetches the state if the filters need it. Waits for an unreachable group.
-  package mutating func prepare(by source: some ChangeSource) async throws(ClusterError) {
-    while needsState {
-      do throws(ClusterError) {
-        state = ClusterState(try await source.snapshot())
-        needsState = false
-      } catch {
-        guard source.isServerClient, !Task.isCancelled else { throw error }
-        if case .unreachable = error { continue }
-        guard case .notLeader = error else { throw error }
-      }
-    }
+  /// Fetches the state if the filters need it.
+  mutating func prepare(by source: some ChangeSource) async throws(ClusterError) {
+    guard needsState else { return }
+    state = ClusterState(try await source.snapshot())
+    needsState = false
   }
 
   package mutating func sift(_ page: ChangePage) -> ChangePage {

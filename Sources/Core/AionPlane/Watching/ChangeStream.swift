@@ -46,13 +46,13 @@ public struct ChangeStream: AsyncSequence, Sendable {
   public typealias Element = Change
   public typealias Failure = ClusterError
 
-  let start: PageCursor
+  let start: WatchCursor
 
   public func makeAsyncIterator() -> Iterator { Iterator(cursor: start) }
 
   /// Reads the stream from its start.
   public struct Iterator: AsyncIteratorProtocol, Sendable {
-    fileprivate var cursor: PageCursor
+    fileprivate var cursor: WatchCursor
     fileprivate var page: ArraySlice<Change> = []
 
     public mutating func next() async throws(ClusterError) -> Change? {

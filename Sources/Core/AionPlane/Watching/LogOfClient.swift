@@ -14,6 +14,9 @@ package struct LogOfClient: Hashable, Sendable {
     self.era = era
   }
 
+  /// The only log in which the writes of this task may apply.
+  @TaskLocal package static var required: LogOfClient?
+
   /// The error that ends a transaction which has read from this log, if the client has since moved
   /// to another; nil if `present` is still this log.
   package func refusal(after present: LogOfClient) -> ClusterError? {

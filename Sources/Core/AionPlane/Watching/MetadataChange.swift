@@ -73,13 +73,13 @@ public struct MetadataChangeStream: AsyncSequence, Sendable {
   public typealias Element = MetadataChange
   public typealias Failure = ClusterError
 
-  let start: PageCursor
+  let start: WatchCursor
 
   public func makeAsyncIterator() -> Iterator { Iterator(cursor: start) }
 
   /// Reads the stream from its start.
   public struct Iterator: AsyncIteratorProtocol, Sendable {
-    fileprivate var cursor: PageCursor
+    fileprivate var cursor: WatchCursor
     fileprivate var page: ArraySlice<MetadataChange> = []
 
     public mutating func next() async throws(ClusterError) -> MetadataChange? {

@@ -30,7 +30,7 @@ package struct MetadataFollower: Sendable {
 
   package init(of query: MetadataQuery, on plane: some CommandProposer) {
     self.plane = plane
-    source = plane.unwrapped(as: (any ChangeSource).self)
+    source = plane.changeSource
     var query = query
     query.overdueRule = .shown
     self.query = query
@@ -56,7 +56,7 @@ package struct MetadataFollower: Sendable {
         return .edits(change.edits.filter { isFollowed($0.key) }, at: change.index)
       } catch {
         changes = nil
-        isGroupAway = reached != nil && plane.querySender != nil && error.passesWithTime
+        isGroupAway = reached != nil && plane._parts.querySender != nil && error.passesWithTime
         if try mayListAgain(after: error, &attempts) { continue }
         guard isGroupAway else { throw error }
       }
@@ -117,7 +117,7 @@ package struct MetadataFollower: Sendable {
 
   private var interest: Interest { .entries(prefix: query.prefix.bytes, query.prefix.database) }
 
-  private var presentEra: Era? { plane.unwrapped(as: (any FilteringSource).self)?.era }
+  private var presentEra: Era { plane.presentEra }
 
   private func isFollowed(_ key: [UInt8]) -> Bool { !query.isExact || key == query.prefix.bytes }
 
@@ -159,7 +159,7 @@ package struct MetadataFollower: Sendable {
   private func appliedPage(
     from index: LogIndex, of source: any ChangeSource
   ) async throws(ClusterError) -> ChangePage {
-    guard let sender = plane.querySender else {
+    guard let sender = plane._parts.querySender else {
       return try await source.changePage(from: index)
     }
     // A filtered watch takes a second to say that nothing has changed, so it is the second choice.
@@ -187,7 +187,7 @@ package struct MetadataFollower: Sendable {
     }
     // Unlike the first listing, a later one needs no leader to confirm a local state.
     let own: PageSource
-    if let sender = plane.querySender {
+    if let sender = plane._parts.querySender {
       own = .member(sender)
     } else {
       own = .state(try await plane.snapshot())

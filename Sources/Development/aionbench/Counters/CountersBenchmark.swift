@@ -78,7 +78,7 @@ struct CountersBenchmark: AsyncParsableCommand {
   ) async throws {
     let rig = try await ClusterRig.readyGroup(in: folder + "/aiond")
     defer { rig.close() }
-    let planes = (0..<clients).map(rig.benchmarkClient)
+    let planes = (0..<clients).map { rig.benchmarkClient($0) }
     try await body(planes)
     for plane in planes { await plane.close() }
   }

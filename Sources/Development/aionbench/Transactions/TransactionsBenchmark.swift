@@ -90,7 +90,7 @@ struct TransactionsBenchmark: AsyncParsableCommand {
   private func group() async throws -> [Sample] {
     let rig = try await ClusterRig.readyGroup(in: folder + "/aiond")
     defer { rig.close() }
-    let clients = (0..<64).map(rig.benchmarkClient)
+    let clients = (0..<64).map { rig.benchmarkClient($0) }
     let etcd = try EtcdService(in: folder + "/etcd", record: BenchmarkRecord(), tls: nil)
     defer { etcd.close() }
     let port = try etcd.membersFromLeader()[0].port

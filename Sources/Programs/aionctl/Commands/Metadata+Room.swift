@@ -37,9 +37,9 @@ extension Metadata {
       if let size {
         usage = try await store.write(writing) { plane in
           try await plane.setMetadataRoom(size)
-          if let client = plane as? RemoteControlPlane { await printWarnings(on: client) }
           return try await plane.ask(query)
         }
+        if store.directory == nil { try await store.connection.run { await printWarnings(on: $0) } }
       } else {
         usage = try await store.read { try await $0.ask(query) }
       }

@@ -20,7 +20,7 @@ import AionWire
 /// whole transfer, so a slow link can carry a state of any size. The members must still have the
 /// changes that were made during the transfer.
 public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordinator,
-  CommandProposer, ChangeSource, FeedOwner
+  CommandProposer, ChangeSource
 {
   /// Counts of the cache's work since it was started.
   public struct Activity: Hashable, Sendable {

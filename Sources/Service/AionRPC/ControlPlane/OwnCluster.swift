@@ -41,9 +41,6 @@ final class OwnCluster: Sendable {
     state.withLock { $0.id == welcome.cluster && $0.founding.isOwn(welcome.founding) }
   }
 
-  /// The only log in which the writes of this task may apply.
-  @TaskLocal static var required: LogOfClient?
-
   /// Why a request must not go to the group that the client has now.
   ///
   /// Ask after choosing the connection. If the client moves later, that connection still leads to
@@ -51,7 +48,7 @@ final class OwnCluster: Sendable {
   func refusal(of request: some GroupRequest) -> ClusterError? {
     if let refusal = request.refusal(inEra: { era }) { return refusal }
     guard let session = request.session else { return nil }
-    if let refusal = Self.required?.refusal(after: log) { return refusal }
+    if let refusal = LogOfClient.required?.refusal(after: log) { return refusal }
     guard !session.isRandom, withFounding({ $0.isFormer(session) }) else { return nil }
     return .sessionExpired(session)
   }

@@ -65,7 +65,7 @@ extension RemoteControlPlane {
   }
 }
 
-extension RemoteControlPlane: ChangeSource, FilteringSource {
+extension RemoteControlPlane: ChangeSource {
   /// Asks one member after the other, for as long as it takes: also while the group is away.
   public func changePage(from index: LogIndex) async throws(ClusterError) -> ChangePage {
     try await page(of: .everything, from: index, until: nil)

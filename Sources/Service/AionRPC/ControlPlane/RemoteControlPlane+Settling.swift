@@ -4,7 +4,7 @@ public import AionPlane
 extension RemoteControlPlane: Settler {
   /// Not for use outside this package.
   public var _parts: _PlaneParts {
-    _PlaneParts(settler: self, numbers: writes.numbers, confirmsReads: true, cluster: self)
+    _PlaneParts(.client(self), settler: self, numbers: writes.numbers)
   }
 
   package var hasUnsettledWrites: Bool { writes.hasUnsettledWrites }
@@ -53,7 +53,7 @@ extension RemoteControlPlane: Settler {
 extension CachedControlPlane: Settler {
   /// Not for use outside this package.
   public var _parts: _PlaneParts {
-    _PlaneParts(settler: self, numbers: remote.writes.numbers, cluster: remote)
+    _PlaneParts(.client(remote, cache: self), settler: self, numbers: remote.writes.numbers)
   }
 
   package var hasUnsettledWrites: Bool { unsettled.hasUnsettledWrites }

@@ -1,14 +1,11 @@
-import AionMetadata
 package import AionModel
 package import AionPlane
 
-extension RemoteControlPlane: GroupClient {
+extension RemoteControlPlane: ClusterClient {
   package var connections: ObjectIdentifier {
     ObjectIdentifier(link.configuration.ownFeed ?? link as AnyObject)
   }
   package var currentLog: LogOfClient { link.directory.cluster.log }
-
-  nonisolated(nonsending) package func synchronizedCopy() async -> ClusterSnapshot? { nil }
 
   nonisolated(nonsending) package func send(
     _ read: CheckedRead, in era: Era
@@ -34,16 +31,6 @@ extension RemoteControlPlane: GroupClient {
       let answer = try await self.link.answer(to: request, after: first)
       return if case .read(let read) = answer { read } else { nil }
     }
-  }
-
-  nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer
-  ) async throws(ClusterError) -> Applied {
-    try await OwnCluster.$required.withValue(log) { () -> BatchOutcome in
-      do throws(ClusterError) { return .success(try await plane.propose(batch)) } catch {
-        return .failure(error)
-      }
-    }.get()
   }
 
   nonisolated(nonsending) package func presentVersions() async throws(ClusterError)
@@ -77,7 +64,7 @@ extension RemoteControlPlane: GroupClient {
   private func outcome(of fenced: FencedBatch) async throws(ClusterError) -> Applied {
     let outermost = fenced.fences.first { $0.log != nil }
     let log = outermost?.log.map { LogOfClient(cluster: $0.cluster, era: $0.era) }
-    let result = await OwnCluster.$required.withValue(log ?? OwnCluster.required) {
+    let result = await LogOfClient.$required.withValue(log ?? .required) {
       () -> BatchOutcome in
       do throws(ClusterError) { return .success(try await outcome(asItIs: fenced.batch)) } catch {
         return .failure(error)
@@ -90,7 +77,7 @@ extension RemoteControlPlane: GroupClient {
   }
 }
 
-extension RemoteControlPlane: ClusterHandle {
+extension RemoteControlPlane {
   package var clusterMarks: ClusterMarks {
     ClusterMarks(id: link.directory.cluster.id, founding: link.directory.cluster.founding.marks)
   }
@@ -105,33 +92,11 @@ extension RemoteControlPlane: ClusterHandle {
   }
 }
 
-extension CachedControlPlane: GroupClient {
-  package var connections: ObjectIdentifier { remote.connections }
-  package var currentLog: LogOfClient { remote.currentLog }
-  package var pinTickets: PinTickets { remote.pinTickets }
-
+extension CachedControlPlane: ClientCache {
   nonisolated(nonsending) package func synchronizedCopy() async throws(ClusterError)
-    -> ClusterSnapshot?
+    -> ClusterSnapshot
   {
     try await mirror.catchUp(with: remote)
     return mirror.snapshot
-  }
-
-  nonisolated(nonsending) package func send(
-    _ read: CheckedRead, in era: Era
-  ) async throws(ClusterError) -> CheckedRead.Answer {
-    try await remote.send(read, in: era)
-  }
-
-  nonisolated(nonsending) package func presentVersions() async throws(ClusterError)
-    -> VersionPair
-  {
-    try await remote.presentVersions()
-  }
-
-  nonisolated(nonsending) package func commit(
-    _ batch: CommandBatch, in log: LogOfClient?, through plane: any CommandProposer
-  ) async throws(ClusterError) -> Applied {
-    try await remote.commit(batch, in: log, through: plane)
   }
 }

@@ -100,17 +100,11 @@ package struct PolicyReport: Hashable, Sendable, WireMessage {
   }
 }
 
-extension RemoteControlPlane: PolicyChecker {
+extension RemoteControlPlane {
   package func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String] {
     guard let report = try await askLeader(PolicyRequest(candidate: policy)).last else {
       throw .unreadable
     }
     return report.missing
-  }
-}
-
-extension CachedControlPlane: PolicyChecker {
-  package func shortfalls(of policy: PlacementPolicy) async throws(ClusterError) -> [String] {
-    try await remote.shortfalls(of: policy)
   }
 }

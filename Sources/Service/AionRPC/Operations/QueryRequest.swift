@@ -164,7 +164,7 @@ extension StateQuery {
   }
 }
 
-extension RemoteControlPlane: QuerySender {
+extension RemoteControlPlane {
   package var pinTickets: PinTickets { link.pinTickets }
 
   package func renew(_ pin: StatePin, under prefix: MetadataKey) async {

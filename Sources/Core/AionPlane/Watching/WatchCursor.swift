@@ -7,29 +7,26 @@ package protocol PageReader: Sendable {
   func next() async throws(ClusterError) -> ChangePage
 }
 
-/// A source that applies a watcher's interest before it wakes the watcher.
-package protocol FilteringSource: Sendable {
-  var era: Era { get }
-
-  /// - Parameter era: The era of the index. The watch throws `compacted` once the source has
-  ///   another.
-  func watch(_ interest: Interest, from index: LogIndex, in era: Era) -> any PageReader
+extension CommandProposer {
+  /// The era of the log that it follows now.
+  var presentEra: Era { _parts.feed?.era ?? _parts.client?.currentLog.era ?? .first }
 }
 
 extension ChangeSource {
-  /// A position in the log that the source has now.
-  func cursor(of interest: Interest, at index: LogIndex, in era: Era? = nil) -> PageCursor {
-    let filtering = unwrapped(as: (any FilteringSource).self)
-    guard let filtering else {
-      return PageCursor(at: index) { SiftingReader(of: self, for: interest, from: $0) }
+  /// A position in the log that the source has now, or in that of `era`.
+  func cursor(of interest: Interest, at index: LogIndex, in era: Era? = nil) -> WatchCursor {
+    let (parts, era) = (_parts, era ?? presentEra)
+    // It keeps the source alive, because a cache that is released stops following.
+    return WatchCursor(at: index) { index in
+      if let feed = parts.feed { return ChangeWatch(interest, from: index, in: feed, era: era) }
+      return parts.client?.watch(interest, from: index, in: era)
+        ?? SiftingReader(of: self, for: interest, from: index)
     }
-    let era = era ?? filtering.era
-    return PageCursor(at: index) { filtering.watch(interest, from: $0, in: era) }
   }
 }
 
 /// A position in the pages of a watch. It is a value: a copy goes on with a watch of its own.
-struct PageCursor: Sendable {
+struct WatchCursor: Sendable {
   private final class Opened: Sendable {
     let reader: any PageReader
 

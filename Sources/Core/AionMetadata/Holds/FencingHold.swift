@@ -1,14 +1,6 @@
 package import AionCatalog
 package import AionModel
 
-/// A control plane that can take a hold from its holder, as `CrashTest` does.
-package protocol HoldBreaker {
-  /// Whether it has taken away the hold that began at this index. The holder then acts like a
-  /// process that was frozen: its watch tells it nothing, and its next write is refused. Otherwise
-  /// the watch and the write would race, and a run could not be repeated.
-  func hasBrokenHold(takenAt index: LogIndex) -> Bool
-}
-
 /// A hold on which a write depends.
 package struct FencingHold: Sendable {
   package let key: MetadataKey
