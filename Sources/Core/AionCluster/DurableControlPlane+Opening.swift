@@ -47,12 +47,12 @@ extension DurableControlPlane {
     on disk: InMemoryDisk, configuration: DurableConfiguration = DurableConfiguration(),
     clock: KeyClock = KeyClock()
   ) async throws(NodeFault) -> DurableControlPlane {
-    try await open(on: disk, configuration: configuration, fault: nil, clock: clock)
+    try await open(on: disk, configuration: configuration, clock: clock, mark: nil) { $0 }
   }
 
   static func open(
-    on disk: InMemoryDisk, configuration: DurableConfiguration, fault: InjectedFault?,
-    clock: KeyClock, mark: String? = nil
+    on disk: InMemoryDisk, configuration: DurableConfiguration, clock: KeyClock, mark: String?,
+    writer: (EmbeddedLog) -> any EmbeddedWriter
   ) async throws(NodeFault) -> DurableControlPlane {
     var configuration = configuration
     // A simulated state must not reach a real folder.
@@ -61,8 +61,7 @@ extension DurableControlPlane {
     setup.simulate(on: disk)
     setup.clock = clock
     return await DurableControlPlane(
-      try await OpenMember.start(setup), configuration, fault: fault,
-      simulatedMark: mark)
+      try await OpenMember.start(setup), configuration, simulatedMark: mark, writer: writer)
   }
 }
 

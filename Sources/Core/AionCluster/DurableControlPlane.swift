@@ -43,44 +43,33 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
 
   let catalog: SharedCatalog
   let queue: MemberQueue
+  private let writer: any EmbeddedWriter
   private let unsettled: UnsettledWrites
-  private let losses: LossGate
   package let feed: ChangeFeed
   let board: StatusBoard
   package let closeLatch: CloseLatch
-  private let runner: LoneMemberRunner?
   let eventBoard: EventBoard
   let purgesKeptDrops: Bool
-  private let maximumFeatureLevel: FeatureLevel?
   private let settings: Mutex<ShardingConfiguration>
   private let backups: Task<Void, Never>?
-  /// Only in a `CrashTest`.
-  let fault: InjectedFault?
   package let directoryMark: String?
-  /// A feature level that the state has reached, so that most writes need not take its lock.
-  private let seenLevel = Atomic<UInt32>(0)
   package let expirer: Expirer
   private let numbers = NumberBlocks()
   private let isClosed = Atomic(false)
-  /// The author of the writes that name none.
-  private let program: ChangeOrigin
 
   /// Returns once the keys are gone that have expired while the directory was closed.
   init(
-    _ replica: OpenMember, _ configuration: DurableConfiguration, fault: InjectedFault? = nil,
-    simulatedMark: String? = nil
+    _ replica: OpenMember, _ configuration: DurableConfiguration, simulatedMark: String? = nil,
+    writer: (EmbeddedLog) -> any EmbeddedWriter = { $0 }
   ) async {
-    self.fault = fault
-    expirer = Expirer(
-      of: LoneExpiry(replica, maximumLevel: configuration.maximumFeatureLevel), by: replica.clock)
-    program = replica.clock.standsStill ? .ofSimulatedProgram : .ofThisProgram
-    losses = LossGate(of: replica.catalog, before: replica.queue)
+    let log = EmbeddedLog(replica, maximumLevel: configuration.maximumFeatureLevel)
+    self.writer = writer(log)
+    expirer = log.expirer
     directoryMark =
       simulatedMark
       ?? replica.place.map { String($0.rawValue ^ replica.incarnation.rawValue, radix: 16) }
     eventBoard = replica.events
     purgesKeptDrops = configuration.purgesKeptDrops
-    maximumFeatureLevel = configuration.maximumFeatureLevel
     settings = Mutex(configuration.sharding)
     path = replica.path
     recoveryReport = replica.recoveryReport
@@ -90,7 +79,6 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
     feed = replica.feed
     board = replica.board
     closeLatch = replica.closeLatch
-    runner = replica.runner
     executor = MemberExecutor(replica.queue)
     backups = replica.keepBackups(configuration, post: replica.events.post) {
       [catalog, cluster = replica.identity.cluster, first = replica.incarnation] in
@@ -115,7 +103,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
 extension DurableControlPlane: LocalStore {
   package var startedExpirer: Expirer? { expirer.ifStarted }
   package var placer: (any ShardPlacer)? { sharding }
-  package var faults: (any InjectedFaults)? { fault }
+  package var faults: (any InjectedFaults)? { writer.faults }
 
   package var sharding: ShardingConfiguration {
     get { settings.withLock { $0 } }
@@ -137,69 +125,8 @@ extension DurableControlPlane {
   ///   `cancelled` and `storageFailed` the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    guard let fenced = try fence(batch) else { return try await proposeAsItIs(batch) }
-    return try await fenced.propose { batch throws(ClusterError) in try await proposeAsItIs(batch) }
-  }
-
-  @inline(__always)
-  private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if fault != nil { await breakHold(before: batch) }
-    guard let fault, fault.hits(write: batch) else { return try await write(batch) }
-    if fault.kind == .appliedWrite { await writeUnanswered(batch) }
-    throw .outcomeUnknown
-  }
-
-  @inline(never)
-  private func writeUnanswered(_ batch: CommandBatch) async { _ = try? await write(batch) }
-
-  @inline(__always)
-  private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    guard !batch.concernsTime, !expirer.isStarted else { return try await writeWithTime(batch) }
-    return try await enqueue(batch)
-  }
-
-  @inline(never)
-  private func writeWithTime(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if expirer.mayMeetOverdueKey(batch) { try await expirer.deleteOverdue(before: batch) }
-    return try await enqueue(expirer.timed(batch))
-  }
-
-  @inline(__always)
-  private func enqueue(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    do throws(ClusterError) {
-      if losses.isFor(batch) { return try await writeThroughGate(hidingKeys(of: batch)) }
-      if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
-      return try await queue.propose(batch, by: program, unsettled: unsettled)
-    } catch {
-      throw explained(error)
-    }
-  }
-
-  /// After its files were deleted, a new opening would begin an empty store. So the error says
-  /// where the state was saved.
-  @inline(never)
-  private func explained(_ error: ClusterError) -> ClusterError {
-    guard case .storageFailed = error, let report = status().lostFiles else {
-      return error.forEmbedder
-    }
-    return .storageFailed(path: path, reason: report)
-  }
-
-  @inline(never)
-  private func writeThroughGate(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if let level = try missingLevel(for: batch) { try await raiseFeatureLevel(to: level) }
-    return try await losses.propose(batch.completing(origin: program), unsettled: unsettled)
-  }
-
-  private func hidingKeys(of batch: CommandBatch) -> CommandBatch {
-    let mayRaiseLevel = maximumFeatureLevel ?? .newest >= .hidesKeys
-    return batch.hidingKeys(in: catalog.snapshot, mayRaiseLevel: mayRaiseLevel)
-  }
-
-  // Never inlined: every waiting task would hold the memory that it needs.
-  @inline(never)
-  private func raiseFeatureLevel(to level: FeatureLevel) async throws(ClusterError) {
-    _ = try await queue.propose(CommandBatch(.raiseFeatureLevel(to: level)), unsettled: unsettled)
+    guard let fenced = try fence(batch) else { return try await writer.write(batch) }
+    return try await fenced.propose { batch throws(ClusterError) in try await writer.write(batch) }
   }
 
   /// Does the same as `propose`, but blocks the calling thread until the batch is synced and
@@ -219,72 +146,8 @@ extension DurableControlPlane {
   @available(*, noasync, message: "it blocks the thread of the task; await propose(_:)")
   @discardableResult
   public func proposeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    guard let fenced = try fence(batch) else { return try proposeAsItIsAndWait(batch) }
-    return try fenced.write(by: proposeAsItIsAndWait)
-  }
-
-  private func proposeAsItIsAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    guard let fault, fault.hits(write: batch) else { return try writeAndWait(batch) }
-    if fault.kind == .appliedWrite { _ = try? writeAndWait(batch) }
-    throw .outcomeUnknown
-  }
-
-  private func writeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    guard let runner else { preconditionFailure("a lone member has a runner to share") }
-    if expirer.mayMeetOverdueKey(batch) {
-      try expirer.deleteOverdue(before: batch) { deletions throws(ClusterError) in
-        do throws(ClusterError) {
-          _ = try runner.propose(Submission(deletions), through: queue)
-        } catch {
-          throw error.forEmbedder
-        }
-      }
-    }
-    let meetsGate = losses.isFor(batch)
-    let batch = expirer.timed(meetsGate ? hidingKeys(of: batch) : batch).completing(origin: program)
-    do throws(ClusterError) {
-      if let level = try missingLevel(for: batch) {
-        _ = try runner.propose(
-          Submission(CommandBatch(.raiseFeatureLevel(to: level))), through: queue)
-      }
-      if meetsGate { return try losses.admit(batch).block() }
-      return try runner.propose(Submission(batch), through: queue)
-    } catch {
-      throw explained(error)
-    }
-  }
-
-  /// The feature level to raise the state to before the batch; nil if it has that already.
-  ///
-  /// The first write brings an old directory to the floor, and a new one to the newest level. An
-  /// opening raises nothing, because it must work on a full disk, and a program that only reads
-  /// should keep its way back.
-  ///
-  /// - Throws: If the batch needs a level that is not allowed, or if it would be refused.
-  @inline(never)
-  private func missingLevel(for batch: CommandBatch) throws(ClusterError) -> FeatureLevel? {
-    let levels = batch.levels
-    let highest = max(levels.needed, levels.known)
-    guard max(highest, .floor).rawValue > seenLevel.load(ordering: .relaxed) else { return nil }
-    let current = catalog.read { $0.featureLevel }
-    seenLevel.store(current.rawValue, ordering: .relaxed)
-    guard max(highest, .floor) > current else { return nil }
-    let allowed = min(maximumFeatureLevel ?? .newest, .newest)
-    guard highest <= max(allowed, current) else {
-      throw .needsFeatureLevel(highest, current: current)
-    }
-    let isNew = current == .first && catalog.read { $0.recordCount == 0 }
-    let level = max(levels.needed, isNew ? allowed : min(allowed, .floor))
-    guard level > max(current, batch.raisedLevel) else { return nil }
-    // A session records a refusal, so its batch must be logged.
-    if batch.stamp == nil, !queue.isClosed { try rehearse(batch, at: level) }
-    return level
-  }
-
-  private func rehearse(_ batch: CommandBatch, at level: FeatureLevel) throws(ClusterError) {
-    var state = ClusterState(catalog.snapshot)
-    state.apply(CommandBatch(.raiseFeatureLevel(to: level)), at: state.snapshot.applied.next)
-    _ = try state.apply(batch, at: state.snapshot.applied.next).get()
+    guard let fenced = try fence(batch) else { return try writer.writeAndWait(batch) }
+    return try fenced.write(by: writer.writeAndWait)
   }
 
   /// The wall clock of this machine. Log entries store it for people.

@@ -79,7 +79,7 @@ extension MemberServer: Service {
   public var router: ShardRouter {
     ShardRouter { [self] in
       try fate.check()
-      return member.ownState
+      return member.state
     } waitForEntry: { [self] index in
       await Enclosure.$current.withValue(nil) {
         (try? await member.snapshot(atLeast: index)) != nil

@@ -276,8 +276,12 @@ public struct CrashTest: Sendable {
     _ machine: TestMachine, with fault: InjectedFault? = nil
   ) async throws(NodeFault) -> DurableControlPlane {
     try await DurableControlPlane.open(
-      on: machine.disk, configuration: configuration, fault: fault, clock: machine.clock,
-      mark: TestMachine.directoryMark)
+      on: machine.disk, configuration: configuration, clock: machine.clock,
+      mark: TestMachine.directoryMark
+    ) { log in
+      guard let fault else { return log }
+      return FaultyWriter(log: log, fault: fault)
+    }
   }
 }
 

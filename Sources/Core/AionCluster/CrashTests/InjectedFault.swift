@@ -80,13 +80,32 @@ final class InjectedFault: InjectedFaults {
   }
 }
 
-extension DurableControlPlane {
-  /// Deletes the keys of a hold that the batch is under, if that is the fault of this run. The
-  /// batch then fails its own condition, as it would in a group.
-  @inline(never)
-  func breakHold(before batch: CommandBatch) async {
-    guard let hold = fault?.hold(toBreakBefore: batch, in: catalog.snapshot) else { return }
-    // Detached, so that neither the writer's holds nor its cancellation concern the deletion.
-    _ = await Task.detached { try await self.propose(hold.deletion) }.result
+/// Stands between a program and its log, and lets one write meet the fault.
+final class FaultyWriter: EmbeddedWriter {
+  private let log: EmbeddedLog
+  private let fault: InjectedFault
+
+  init(log: EmbeddedLog, fault: InjectedFault) {
+    self.log = log
+    self.fault = fault
+  }
+
+  var faults: (any InjectedFaults)? { fault }
+
+  func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    if let hold = fault.hold(toBreakBefore: batch, in: log.state) {
+      // The batch then fails its own condition, as it would in a group. The task is detached, so
+      // that the cancellation of the writer does not concern the deletion.
+      _ = await Task.detached { [log] in try await log.write(hold.deletion) }.result
+    }
+    guard fault.hits(write: batch) else { return try await log.write(batch) }
+    if fault.kind == .appliedWrite { _ = try? await log.write(batch) }
+    throw .outcomeUnknown
+  }
+
+  func writeAndWait(_ batch: CommandBatch) throws(ClusterError) -> Applied {
+    guard fault.hits(write: batch) else { return try log.writeAndWait(batch) }
+    if fault.kind == .appliedWrite { _ = try? log.writeAndWait(batch) }
+    throw .outcomeUnknown
   }
 }

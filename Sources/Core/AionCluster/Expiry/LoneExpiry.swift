@@ -14,8 +14,8 @@ struct LoneExpiry: ExpiringLog {
   private let path: String
   private let maximumLevel: FeatureLevel
 
-  init(_ member: OpenMember, maximumLevel: FeatureLevel?) {
-    self.maximumLevel = min(maximumLevel ?? .newest, .newest)
+  init(_ member: OpenMember, maximumLevel: FeatureLevel) {
+    self.maximumLevel = maximumLevel
     path = member.path
     catalog = member.catalog
     queue = member.queue

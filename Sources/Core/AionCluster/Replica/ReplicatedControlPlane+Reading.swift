@@ -75,9 +75,6 @@ extension ReplicatedControlPlane {
     try await feed.page(from: index)
   }
 
-  /// For routing, which no transaction concerns.
-  package var ownState: ClusterSnapshot { catalog.snapshot }
-
   package var applied: LogIndex { catalog.applied }
   package var featureLevel: FeatureLevel { catalog.read { $0.featureLevel } }
 

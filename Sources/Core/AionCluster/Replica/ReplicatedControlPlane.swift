@@ -38,7 +38,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   let catalog: SharedCatalog
   let queue: MemberQueue
   let unsettled: UnsettledWrites
-  private let losses: LossGate
+  let losses: LossGate
   package let feed: ChangeFeed
   let board: StatusBoard
   let room: EnvelopeRoom
@@ -163,13 +163,14 @@ extension ReplicatedControlPlane {
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     do throws(ClusterError) {
-      // The batches of clients and of planners come with their origins.
+      // The batches of clients and of planners come with their origins. The fence adds a part of
+      // one, so this is decided before it.
       let program = batch.origin == nil ? ChangeOrigin.ofThisProgram : nil
       guard let fenced = try fence(batch) else {
-        return try await proposeAsItIs(batch.completing(origin: program))
+        return try await write(batch.completing(origin: program))
       }
       return try await fenced.propose { own throws(ClusterError) in
-        try await proposeAsItIs(own.completing(origin: program))
+        try await write(own.completing(origin: program))
       }
     } catch {
       throw error.withAdviceOnRoom
@@ -177,60 +178,11 @@ extension ReplicatedControlPlane {
   }
 
   @inline(__always)
-  private func proposeAsItIs(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if isBelowFloor, batch.raisedLevel < .floor { try await reachFloor() }
-    if expirer.mayMeetOverdueKey(batch) { try await expirer.deleteOverdue(before: batch) }
-    let logged = try claimingKey(of: drawingSessions(of: expirer.timed(batch)))
-    if needsChecks(batch) { return try await proposeThroughGates(logged) }
-    return try await proposeAsSupervisor(logged)
-  }
-
-  @inline(never)
-  private func proposeThroughGates(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    if needsVetting(batch) { try await delegate.vet(batch) }
-    let keepsPassword = mayRemovePassword(batch) && delegate.keepsLastPassword
-    guard keepsPassword || losses.isFor(batch) else { return try await proposeAsSupervisor(batch) }
+  private func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     let start = ContinuousClock.now
-    // A new leader may not have applied the last entries of the former one yet.
-    try await confirmRead()
-    let applied = try await losses.propose(
-      batch.hidingKeys(in: catalog.snapshot), keepingLastPassword: keepsPassword,
-      unsettled: unsettled)
+    let applied = try await takeSteps(of: batch)
     commits.add(.now - start)
     return applied
-  }
-
-  @inline(never)
-  private func drawingSessions(of batch: CommandBatch) -> CommandBatch {
-    guard batch.opensSession else { return batch }
-    var generator = SystemRandomNumberGenerator()
-    return batch.drawingSessions(at: catalog.read { $0.featureLevel }, using: &generator)
-  }
-
-  private func claimingKey(of batch: CommandBatch) throws(ClusterError) -> CommandBatch {
-    guard case .applyOnce? = batch.commands.first else { return batch }
-    // The state first: it must not be newer than the time that it is noted with.
-    let state = catalog.snapshot
-    return try keyAges.withLock { ages throws(ClusterError) in
-      try ages.claiming(batch, in: state, at: .now - opened)
-    }
-  }
-
-  /// Whether the batch needs a task, because it may have to wait before it is queued.
-  package func meetsGate(_ batch: CommandBatch) -> Bool {
-    needsChecks(batch) || expirer.mayMeetOverdueKey(batch)
-  }
-
-  private func needsChecks(_ batch: CommandBatch) -> Bool {
-    isBelowFloor || losses.isFor(batch) || needsVetting(batch) || mayRemovePassword(batch)
-  }
-
-  private func mayRemovePassword(_ batch: CommandBatch) -> Bool {
-    batch.mayRemovePassword { name in catalog.read { $0.role(named: name)?.passwordHash != nil } }
-  }
-
-  private func needsVetting(_ batch: CommandBatch) -> Bool {
-    batch.meetsGate(isUnconfirmed: catalog.read { $0.mayBeBehindHosts })
   }
 
   /// Passes no gate.
@@ -242,26 +194,73 @@ extension ReplicatedControlPlane {
     return applied
   }
 
-  /// Does the same as `propose(_:)`, with a callback, for callers without a task. It is not for a
-  /// batch that `meetsGate` or `opensSession`.
+  /// Does the same as `propose(_:)`, with a callback, for callers without a task.
   ///
   /// - Parameter done: Called once, on this thread or on the member's. It must return soon.
+  /// - Returns: False if the batch must wait before it is queued, and so needs a task.
   package func propose(
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
-  ) {
+  ) -> Bool {
     let caller = Waiter<Applied> { [commits, start = ContinuousClock.now] outcome in
       if case .success = outcome { commits.add(.now - start) }
       done(outcome)
     }
     do throws(ClusterError) {
-      try queue.propose(Submission(claimingKey(of: expirer.timed(batch))), from: caller)
+      var write = PendingWrite(batch)
+      guard case .append(checkingLosses: false) = try write.nextStep(on: self) else { return false }
+      try queue.propose(Submission(write.batch), from: caller)
     } catch {
       caller.resume(.failure(error))
     }
+    return true
   }
 
   /// The wall clock of this machine. Log entries store it for people.
   public var now: WallTime { expirer.clock.standsStill ? expirer.clock.wall : .now }
+}
+
+// MARK: Preparing
+
+extension ReplicatedControlPlane: QueuedLog {
+  package var state: ClusterSnapshot { catalog.snapshot }
+
+  package func needsReview(_ batch: CommandBatch) -> Bool {
+    isBelowFloor || needsVetting(batch) || mayRemovePassword(batch) || concernsLosses(batch)
+  }
+
+  func review(_ batch: CommandBatch) async throws(ClusterError) -> Bool {
+    if batch.raisedLevel < .floor { try await reachFloor() }
+    if needsVetting(batch) { try await delegate.vet(batch) }
+    let keepsPassword = mayRemovePassword(batch) && delegate.keepsLastPassword
+    // A new leader may not have applied the last entries of the former one yet.
+    if keepsPassword || concernsLosses(batch) { try await confirmRead() }
+    return keepsPassword
+  }
+
+  private func concernsLosses(_ batch: CommandBatch) -> Bool {
+    batch.concernsLosses { txn in catalog.read { $0.mayHaveLostDecision(of: txn) } }
+  }
+
+  private func mayRemovePassword(_ batch: CommandBatch) -> Bool {
+    batch.mayRemovePassword { name in catalog.read { $0.role(named: name)?.passwordHash != nil } }
+  }
+
+  private func needsVetting(_ batch: CommandBatch) -> Bool {
+    batch.meetsGate(isUnconfirmed: catalog.read { $0.mayBeBehindHosts })
+  }
+
+  package func complete(_ batch: inout CommandBatch) throws(ClusterError) {
+    if batch.opensSession {
+      var generator = SystemRandomNumberGenerator()
+      batch = batch.drawingSessions(at: featureLevel, using: &generator)
+    }
+    guard case .applyOnce? = batch.commands.first else { return }
+    // The state first: it must not be newer than the time that it is noted with.
+    let state = catalog.snapshot
+    batch = try keyAges.withLock { [batch] ages throws(ClusterError) in
+      try ages.claiming(batch, in: state, at: .now - opened)
+    }
+  }
 }
 
 // MARK: Upkeep

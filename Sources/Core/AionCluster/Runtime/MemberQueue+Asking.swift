@@ -5,15 +5,13 @@ import AionPlane
 extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberRequest> {
   /// Queues a write for the member, and waits for the outcome.
   ///
-  /// - Parameters:
-  ///   - origin: Completes that of the batch.
-  ///   - unsettled: Has the write from the cancellation of its task until its outcome.
+  /// - Parameter unsettled: Has the write from the cancellation of its task until its outcome.
   /// - Throws: The error that the member answers; `limitExceeded`, `busy`, `closed`, `cancelled`.
   @inline(__always)
   nonisolated(nonsending) func propose(
-    _ batch: CommandBatch, by origin: ChangeOrigin? = nil, unsettled: UnsettledWrites
+    _ batch: CommandBatch, unsettled: UnsettledWrites
   ) async throws(ClusterError) -> Applied {
-    let (caller, encoded) = try begin(batch, by: origin)
+    let (caller, encoded) = try begin(batch)
     // So this task frees the bytes, and its next write gets the same memory.
     defer { extendLifetime(encoded) }
     do throws(ClusterError) { return try await caller.wait() } catch {
@@ -27,10 +25,10 @@ extension SubmissionQueue<Submission<CommandBatch>, Waiter<Applied>, MemberReque
   // Never inlined: every waiting task would hold the memory that it needs.
   @inline(never)
   private func begin(
-    _ batch: CommandBatch, by origin: ChangeOrigin?
+    _ batch: CommandBatch
   ) throws(ClusterError) -> (Waiter<Applied>, [UInt8]) {
     if Task.isCancelled { throw .cancelled }
-    let submission = Submission(batch.completing(origin: origin))
+    let submission = Submission(batch)
     let caller = Waiter<Applied>()
     try propose(submission, from: caller)
     return (caller, submission.encoded)

@@ -8,7 +8,7 @@ import Synchronization
 /// The in-memory control planes write to it. Several of them can share one log.
 @_documentation(visibility: internal)
 public final class InMemoryLog: CommandProposer {
-  private let state: Mutex<ClusterState>
+  private let contents: Mutex<ClusterState>
   package let feed: ChangeFeed
   let numbers = NumberBlocks()
   private let clock: KeyClock
@@ -27,7 +27,7 @@ public final class InMemoryLog: CommandProposer {
     // No other release ever reads this log, so it needs no entry for its feature level.
     var newest = ClusterState(snapshot)
     newest.raiseFeatureLevel(to: .newest)
-    state = Mutex(newest)
+    contents = Mutex(newest)
     feed = ChangeFeed(after: snapshot.applied, limit: 65_536, size: Limits.metadataLength)
     self.clock = KeyClock(wall: clock)
     start = snapshot.applied.next
@@ -39,7 +39,7 @@ public final class InMemoryLog: CommandProposer {
   /// Not for use outside this package.
   public var _parts: _PlaneParts { _PlaneParts(.store(self), numbers: numbers) }
 
-  var expirer: Expirer {
+  package var expirer: Expirer {
     ownExpirer.withLock { own in
       let expirer = own ?? Expirer(of: Expiring(log: self, termStart: start), by: clock)
       own = expirer
@@ -54,21 +54,14 @@ public final class InMemoryLog: CommandProposer {
   }
 
   private func write(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    if let expirer = ownExpirer.withLock({ $0 }), expirer.mayMeetOverdueKey(batch) {
-      try expirer.deleteOverdue(before: batch) { deletions throws(ClusterError) in
-        _ = try append(deletions)
-      }
-    }
-    return try append(batch.concernsTime ? expirer.timed(batch) : batch)
+    try writeAndWait(batch, by: append)
   }
 
-  fileprivate func append(_ batch: CommandBatch) throws(ClusterError) -> Applied {
-    try state.withLock { state throws(ClusterError) in
-      var batch = batch
-      if batch.concernsLosses(isInDoubt: { state.snapshot.mayHaveLostDecision(of: $0) }) {
-        batch = batch.hidingKeys(in: state.snapshot)
-        try batch.checkForLosses(in: state.snapshot)
-      }
+  fileprivate func append(
+    _ batch: CommandBatch, checkingLosses: Bool
+  ) throws(ClusterError) -> Applied {
+    try contents.withLock { state throws(ClusterError) in
+      if checkingLosses { try batch.checkForLosses(in: state.snapshot) }
       return try apply(batch, to: &state).get()
     }
   }
@@ -85,21 +78,21 @@ public final class InMemoryLog: CommandProposer {
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
     try refuseInTransaction("read { … }")
-    return try body(current)
+    return try body(state)
   }
 
   package func readInPlace<Answer: Sendable>(
     _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
   ) throws(ClusterError) -> Answer {
-    try state.withLock { state throws(ClusterError) in try body(state.snapshot) }
+    try contents.withLock { state throws(ClusterError) in try body(state.snapshot) }
   }
 
   public func snapshot() -> ClusterSnapshot {
     try? refuseInTransaction("snapshot()")
-    return current
+    return state
   }
 
-  fileprivate var current: ClusterSnapshot { state.withLock { $0.snapshot } }
+  package var state: ClusterSnapshot { contents.withLock { $0.snapshot } }
 
   /// The changes from `index` on, in order.
   ///
@@ -111,7 +104,7 @@ public final class InMemoryLog: CommandProposer {
   }
 }
 
-extension InMemoryLog: LocalStore {
+extension InMemoryLog: LocalStore, WritableLog {
   package var startedExpirer: Expirer? { ownExpirer.withLock { $0?.ifStarted } }
 }
 
@@ -119,7 +112,7 @@ private struct Expiring: ExpiringLog {
   weak var log: InMemoryLog?
   let termStart: LogIndex?
 
-  var state: ClusterSnapshot { log?.current ?? ClusterSnapshot() }
+  var state: ClusterSnapshot { log?.state ?? ClusterSnapshot() }
   var takesWrites: Bool { true }
   var voters: [ReplicaID] { [1] }
 
@@ -127,7 +120,7 @@ private struct Expiring: ExpiringLog {
 
   func expire(_ batch: CommandBatch, in _: LogIndex) throws(ClusterError) -> Applied {
     guard let log else { throw .closed }
-    return try log.append(batch)
+    return try log.append(batch, checkingLosses: false)
   }
 
   func noteFirstSweep(of _: LogIndex, deleted _: Int) {}

@@ -47,12 +47,11 @@ struct ReplicaService: ControlPlaneService {
     _ batch: CommandBatch, done: @escaping @Sendable (Result<Applied, ClusterError>) -> Void
   ) -> Bool {
     guard let plane = switchboard.planeForWrites, !batch.hasUnplacedTables, !batch.hasUntimedDrops,
-      !batch.opensSession, !plane.meetsGate(batch), (try? batch.checkForHosts(by: plane)) != nil
+      (try? batch.checkForHosts(by: plane)) != nil
     else { return false }
-    plane.propose(batch) { outcome in
+    return plane.propose(batch) { outcome in
       done(outcome.mapError { $0 == .closed ? .nobodyLeads : $0 })
     }
-    return true
   }
 
   func snapshot(

@@ -26,11 +26,6 @@ final class LossGate: Sendable {
     self.queue = queue
   }
 
-  @inline(__always)
-  func isFor(_ batch: CommandBatch) -> Bool {
-    batch.concernsLosses { txn in catalog.read { $0.mayHaveLostDecision(of: txn) } }
-  }
-
   /// As `MemberQueue.propose`.
   @inline(never)
   func propose(
