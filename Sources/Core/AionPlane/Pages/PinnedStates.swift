@@ -1,5 +1,5 @@
+package import AionCatalog
 package import AionModel
-import AionPlane
 import Synchronization
 
 /// The states that a member keeps, so that a long read is not outdated by the writes beside it.
