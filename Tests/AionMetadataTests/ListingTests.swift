@@ -127,21 +127,30 @@ struct ListingTests {
     #expect(throws: Refusals.listingChanged(2)) { try rest.answer(from: backup.snapshot) }
   }
 
-  @Test("With a member of release 0.7.0, a listing goes on only in the same state")
-  func earlierMember() async throws {
+  @Test("A page that cannot say which state it shows is an error, and no mixed listing")
+  func withoutMark() async throws {
     let plane = PlaneWithoutMarks()
-    _ = try await plane.propose(.raiseFeatureLevel(to: .newest))
     for key in ["a", "b"] { try await plane.put(1, at: key, in: numbers) }
-    let first = try await plane.metadata(prefix: prefix, limit: 1)
-    #expect(try await plane.metadata(prefix: prefix, after: first.next).entries.count == 1)
+    await #expect(throws: ClusterError.lacking("the mark of a page")) {
+      try await plane.metadata(prefix: prefix, limit: 1)
+    }
+  }
+
+  @Test("Many listings of one state do not push each other out")
+  func sharedState() async throws {
+    let plane = InMemoryControlPlane()
+    for key in ["a", "b"] { try await plane.put(1, at: key, in: numbers) }
+    var positions: [[UInt8]?] = []
+    for _ in 0..<100 { positions.append(try await plane.metadata(prefix: prefix, limit: 1).next) }
     try await plane.put(2, at: "b", in: numbers)
-    await #expect(throws: Refusals.listingChanged(first.index)) {
-      try await plane.metadata(prefix: prefix, after: first.next)
+    for next in positions {
+      let page = try await plane.metadata(prefix: prefix, after: next)
+      #expect(page.entries.map(\.value) == [Array("1".utf8)])
     }
   }
 }
 
-/// A client whose member knows no marks, and has lost every pin.
+/// A client whose member makes no marks, as before release 0.8.0.
 private final class PlaneWithoutMarks: FakeClient {
   let cluster = InMemoryControlPlane()
 

@@ -175,10 +175,10 @@ struct ObservationTests {
   @Test("A listing that outlasts the kept changes is read once, and its watch goes on")
   func longListing() async throws {
     let plane = ForgetfulPlane(keeping: 2)
-    for key in ["a", "b", "c", "d", "e"] { try await plane.log.put(0, at: key, in: numbers) }
+    for key in ["a", "b", "c", "d", "e"] { try await plane.cluster.put(0, at: key, in: numbers) }
     var all = plane.observe(numbers).makeAsyncIterator()
     #expect(try await all.next(isolation: nil).map(words) == "a=0 b=0 c=0 d=0 e=0")
-    try await plane.log.put(1, at: "a", in: numbers)
+    try await plane.cluster.put(1, at: "a", in: numbers)
     #expect(try await all.next(isolation: nil).map(words) == "a=1 b=0 c=0 d=0 e=0")
     #expect(plane.pages == 5)
   }
@@ -233,6 +233,7 @@ private final class RestlessPlane: FakeClient {
     guard var page = answer as? MetadataPage, page.entries.count > 1 else { return answer }
     page.entries = [page.entries[0]]
     page.next = page.entries[0].key
+    page.mark = ListingMark(index: page.index, readAt: page.index, fingerprint: 0)
     return page as? Asked.Answer ?? answer
   }
 }
@@ -266,6 +267,7 @@ private final class ForgetfulPlane: FakeClient {
     guard var page = answer as? MetadataPage, page.entries.count > 1 else { return answer }
     page.entries = [page.entries[0]]
     page.next = page.entries[0].key
+    page.mark = ListingMark(index: page.index, readAt: page.index, fingerprint: 0)
     return page as? Asked.Answer ?? answer
   }
 }

@@ -118,9 +118,3 @@ extension CommandProposer {
     KeyspaceListing(of: keyspace, on: self)
   }
 }
-
-extension ClusterError {
-  static func lacking(_ part: String) -> ClusterError {
-    .other(sqlState: "08P01", message: "the member's answer lacks \(part)")  // protocol_violation
-  }
-}

@@ -12,8 +12,8 @@ struct KeyspaceListing<Entry: Sendable>: AsyncSequence, AsyncIteratorProtocol, S
   private let prefix: Result<MetadataKey, ClusterError>
   private let plane: any CommandProposer
   private var hasBegun = false
-  /// Nil in a transaction.
-  private var pages: PrefixPages?
+  /// A client's further pages; nil after the last.
+  private var pages: (cursor: PageCursor, query: MetadataQuery)?
   private var run = EntryRun([])
   /// The decoded entries that the loop has yet to get, the next one last.
   private var ready: [Entry] = []
@@ -45,8 +45,8 @@ struct KeyspaceListing<Entry: Sendable>: AsyncSequence, AsyncIteratorProtocol, S
     while ready.isEmpty {
       if let error = failure.take() { throw error }
       if run.count == 0 {
-        guard let next = try await pages?.nextRun() else { return }
-        run = next
+        guard pages != nil else { return }
+        try await fetchPage()
       }
       run.budget = Self.stretch
       do { try listing.convert(&run, &ready, .max) } catch { failure = error }
@@ -63,8 +63,22 @@ struct KeyspaceListing<Entry: Sendable>: AsyncSequence, AsyncIteratorProtocol, S
     if let joined {
       ready = joined
     } else {
-      pages = try await PrefixPages(under: prefix, on: plane)
+      let source = try await PageSource(plane, for: .keys(.prefix(prefix)))
+      if case .state(let state) = source {
+        try state.requireMetadata(in: prefix.database)
+        run = EntryRun(of: RangeQuery(MetadataRange(under: prefix)), in: state)
+      } else {
+        pages = (PageCursor(over: source), MetadataQuery(prefix: prefix))
+      }
     }
     hasBegun = true
+  }
+
+  private mutating func fetchPage() async throws(ClusterError) {
+    guard var cursor = pages?.cursor, let query = pages?.query else { return }
+    let page = try await cursor.page(for: query)
+    cursor.keepPinned(under: query.prefix)
+    pages = page.next.map { (cursor, MetadataQuery(prefix: query.prefix, after: $0)) }
+    run = EntryRun(page.entries)
   }
 }

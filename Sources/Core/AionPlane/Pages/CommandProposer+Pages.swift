@@ -22,32 +22,21 @@ extension CommandProposer {
       prefix: MetadataKey(database: database, bytes: prefix), after: position?.key, limit: limit)
     if let page = try await enclosingTransaction?.answer(to: query) { return page }
     query.mark = position?.mark
-    var page: MetadataPage
-    var number = position?.ticket
-    if let sender = _parts.querySender {
-      let ticket = number == nil ? sender.pinTickets.take() : nil
-      number = number ?? ticket?.number
-      page = try await PageSource.member(sender, after: pendingSettler).page(
-        for: query, under: number)
-      if page.next != nil { ticket?.retire() }
+    let feed = _parts.feed
+    let source: PageSource
+    if let mark = query.mark, let pinned = feed?.pinnedState(at: mark.readAt) {
+      source = .state(pinned)
     } else {
-      page = try await pageOfOwnState(for: query)
+      source = try await PageSource(self, for: query.scope, showing: query.visibleKeys)
+    }
+    var cursor = PageCursor(over: source, after: position)
+    var page = try await cursor.page(for: query)
+    var ticket = cursor.suspend()
+    if case .state(let state) = source {
+      ticket = feed?.pin(state, under: ticket, isFinished: page.next == nil)
     }
     let mark = page.mark.take()
-    page.next = page.next.map { PagePosition(key: $0, mark: mark, ticket: number).bytes }
-    return page
-  }
-
-  private func pageOfOwnState(for query: MetadataQuery) async throws(ClusterError) -> MetadataPage {
-    let feed = _parts.feed
-    if let kept = query.mark.flatMap({ feed?.listedState(at: $0.readAt) }) {
-      let page = try query.answer(from: kept)
-      feed?.note(pageOf: kept, listings: page.next == nil ? -1 : 0)
-      return page
-    }
-    let state = try await currentState(for: query.scope, showing: query.visibleKeys)
-    let page = try query.answer(from: state)
-    if page.next != nil { feed?.note(pageOf: state, listings: 1) }
+    page.next = page.next.map { PagePosition(key: $0, mark: mark, ticket: ticket).bytes }
     return page
   }
 }

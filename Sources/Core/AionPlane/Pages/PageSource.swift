@@ -1,4 +1,4 @@
-public import AionCatalog
+package import AionCatalog
 package import AionModel
 
 /// Where the pages of one listing come from.
@@ -22,10 +22,6 @@ package enum PageSource: Sendable {
     if case .member(let sender, _) = self { sender.pinTickets.take() } else { nil }
   }
 
-  package func page(for query: MetadataQuery) async throws(ClusterError) -> MetadataPage {
-    try await answer(to: query)
-  }
-
   package func answer<Asked: StateQuery>(
     to query: Asked
   ) async throws(ClusterError) -> Asked.Answer {
@@ -33,30 +29,6 @@ package enum PageSource: Sendable {
     case .state(let state): try query.answer(from: state)
     case .member(let sender, let settler): try await sender.answer(to: query, afterAny: settler)
     }
-  }
-
-  /// A page that shows the state of the query's mark. If it has `next`, it has a mark, too.
-  ///
-  /// - Parameter ticket: That under which a member keeps the state for the next page.
-  /// - Throws: `Refusals.listingChanged`.
-  func page(
-    for query: some PagedKeys, under ticket: UInt64?
-  ) async throws(ClusterError) -> MetadataPage {
-    var query = query
-    let previous = query.mark
-    query.pin = ticket.map { StatePin(ticket: $0, index: previous?.readAt) }
-    var page = try await answer(to: query)
-    // A member of release 0.7.0 neither checks a mark nor makes one. It names the state that it has
-    // read, so only that of the page before will do.
-    let (index, readAt) = (previous?.index ?? page.index, page.index)
-    guard readAt == index || readAt == previous?.readAt else {
-      throw Refusals.listingChanged(index)
-    }
-    if page.next != nil, page.mark == nil {
-      page.mark = ListingMark(index: index, readAt: readAt, fingerprint: 0)
-    }
-    page.index = index
-    return page
   }
 
   /// Reads as many pages as the query needs, all of one state. The caller has seen none of them
@@ -80,25 +52,11 @@ package enum PageSource: Sendable {
   private func collectOnce<Element>(
     _ listing: RangeListing<Element>
   ) async throws(ClusterError) -> [Element] {
-    let ticket = takeTicket()
-    defer { withExtendedLifetime(ticket) {} }
-    var listing = listing
-    var mark = listing.next?.mark
-    while var query = listing.next {
-      query.mark = mark
-      let page = try await page(for: query, under: ticket?.number)
-      mark = page.mark
+    var (listing, cursor) = (listing, PageCursor(over: self))
+    while let query = listing.next {
+      let page = try await cursor.page(for: query)
       try listing.add(page.entries, of: query.extent(through: page.next))
     }
     return listing.elements
   }
 }
-
-/// A query whose answer is one page of a listing of keys.
-protocol PagedKeys: StateQuery where Answer == MetadataPage {
-  var mark: ListingMark? { get }
-  var pin: StatePin? { get set }
-}
-
-extension MetadataQuery: PagedKeys {}
-extension RangeQuery: PagedKeys {}

@@ -1,7 +1,8 @@
 import AionCatalog
 import AionModel
 
-/// The pins of a member, and the states that they name. A state is here as long as a pin names it.
+/// The pins of a member or of an embedded store, and the states that they name. A state is here as
+/// long as a pin names it.
 ///
 /// Each function that drops pins returns their states, so that the caller can free them after its
 /// lock.
@@ -20,6 +21,8 @@ struct PinTable: Sendable {
     let progress: Progress
     /// The number of its last read, among those of all pins.
     let lastRead: Int
+    /// The newest log index at that read, for a table that has no reviews.
+    let readBeside: LogIndex
     /// The reviews since then.
     var rest = 0
   }
@@ -45,25 +48,40 @@ struct PinTable: Sendable {
   private var reads = 0
 
   var count: Int { pins.count }
+  var oldestRead: LogIndex? { pins.values.lazy.map(\.readBeside).min() }
 
   func state(at index: LogIndex) -> HeldState? { states[index]?.held }
 
-  mutating func keep(_ state: ClusterSnapshot, for key: Key, _ progress: Progress) -> [HeldState] {
+  mutating func keep(
+    _ state: ClusterSnapshot, for key: Key, _ progress: Progress, beside present: LogIndex = .zero
+  ) -> [HeldState] {
     let isFull = pins.count >= PinnedStates.mostPins && pins[key] == nil
     if isFull, progress == .finished { return [] }
     reads += 1
     states[state.applied, default: (HeldState(state), 0)].pins += 1
     var freed = isFull ? drop(leastNeeded()) : []
-    let pin = Pin(key: key, index: state.applied, progress: progress, lastRead: reads)
+    let pin = Pin(
+      key: key, index: state.applied, progress: progress, lastRead: reads, readBeside: present)
     if let former = pins.updateValue(pin, forKey: key) { freed += release(former.index) }
     return freed
   }
 
   /// Counts a review.
   mutating func dropIdle(after reviews: Int) -> [HeldState] {
-    let freed = drop(pins.values.filter { $0.rest >= reviews })
+    let freed = drop { $0.rest >= reviews }
     for place in Array(pins.indices) { pins.values[place].rest += 1 }
     return freed
+  }
+
+  mutating func drop(where isDropped: (Pin) -> Bool) -> [HeldState] {
+    drop(pins.values.filter(isDropped))
+  }
+
+  /// The state that has not been read for the longest time, if there are more than so many.
+  func leastRecentState(beyond most: Int) -> LogIndex? {
+    guard states.count > most else { return nil }
+    let reads = Dictionary(pins.values.map { ($0.index, $0.lastRead) }, uniquingKeysWith: max)
+    return reads.min { $0.value < $1.value }?.key
   }
 
   /// A ticket that has moved on to another state stays.

@@ -1,5 +1,5 @@
-package import AionCatalog
-package import AionModel
+import AionCatalog
+import AionModel
 
 /// Not for use outside this package. A control plane says here what it is.
 ///

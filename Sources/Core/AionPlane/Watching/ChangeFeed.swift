@@ -20,7 +20,10 @@ package final class ChangeFeed: Sendable {
     /// The number of coming changes to keep decoded, because a reader has asked lately.
     var decodedAhead = 0
     var wakeUps = 0
-    var listed = ListedStates()
+    var pins = PinTable()
+    /// No pin was last read before this index; nil if there is no pin.
+    var oldestPinRead: LogIndex?
+    var lastTicket: UInt64 = 0
     var atNextWatch: (@Sendable () -> Void)?
   }
 
@@ -67,7 +70,7 @@ package final class ChangeFeed: Sendable {
       }
       state.history = ChangeHistory(after: index, limit: limit, size: size)
       state.through = index
-      state.listed.dropAll()
+      state.dropPins { _ in true }
     }
   }
 
@@ -75,7 +78,7 @@ package final class ChangeFeed: Sendable {
   package func drop(through index: LogIndex) {
     state.withLock { state in
       state.history.drop(through: index)
-      state.listed.drop(unreadBefore: state.history.start)
+      state.dropOutdatedPins()
     }
   }
 
@@ -119,7 +122,7 @@ package final class ChangeFeed: Sendable {
   package func close() {
     wakeAll { state in
       state.isClosed = true
-      state.listed.dropAll()
+      state.dropPins { _ in true }
     }
   }
 
@@ -160,7 +163,7 @@ extension ChangeFeed.State {
       }
     }
     through = index
-    listed.drop(unreadBefore: history.start)
+    dropOutdatedPins()
     wakeUps += sleepers.count
   }
 

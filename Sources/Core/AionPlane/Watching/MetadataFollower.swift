@@ -206,24 +206,20 @@ package struct MetadataFollower: Sendable {
     from source: PageSource, beside changes: any ChangeSource,
     _ add: ([MetadataEntry]) throws(ClusterError) -> Void
   ) async throws(ClusterError) -> Listed {
-    let ticket = query.isExact ? nil : source.takeTicket()
-    defer { withExtendedLifetime(ticket) {} }
-    var first = query
-    first.pin = ticket?.pin(at: nil)
-    var page = try await source.page(for: first)
+    var cursor = PageCursor(over: source, allowsLaterStates: true)
+    var page = try await query.isExact ? source.answer(to: query) : cursor.page(for: query)
     let start = page.index
     var listed = Listed(changes: ListingChanges(under: query.prefix, after: start), newest: start)
-    if page.next != nil, !query.isExact {
+    if page.next != nil {
       let reader = changes.cursor(of: interest, at: start.next, in: era).makeReader()
       listed.watch = ListingWatch(reader, into: listed.changes)
     }
     try add(page.entries)
-    while let key = page.next, !query.isExact {
+    while let key = page.next {
       if Task.isCancelled { throw .cancelled }
       var next = MetadataQuery(prefix: query.prefix, after: key)
       next.overdueRule = .shown
-      next.pin = ticket?.pin(at: page.index)
-      page = try await source.page(for: next)
+      page = try await cursor.page(for: next)
       guard page.index >= start else { throw .otherLog(asked: start) }
       listed.newest = max(listed.newest, page.index)
       try add(page.entries)
@@ -303,7 +299,7 @@ extension PageSource {
   fileprivate func presentIndex(by key: [UInt8]) async throws(ClusterError) -> LogIndex {
     var query = MetadataQuery(key: MetadataKey(database: .cluster, bytes: key))
     query.overdueRule = .shown
-    return try await page(for: query).index
+    return try await answer(to: query).index
   }
 }
 

@@ -8,7 +8,7 @@ package struct MetadataQuery: StateQuery {
   package let prefix: MetadataKey
   package let after: [UInt8]?
   package let limit: Int
-  /// Asks only for the key that is the prefix. Members before 0.6.0 may answer with a longer one.
+  /// Asks only for the key that is the prefix.
   package var isExact = false
   /// The mark that the previous page has returned; nil for the first page.
   package var mark: ListingMark?
