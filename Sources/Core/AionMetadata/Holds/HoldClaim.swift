@@ -172,8 +172,7 @@ extension HoldClaim {
   }
 
   private static func passes(_ error: ClusterError) -> Bool {
-    if case .busy = error { return true }
-    return error.isOutage || Refusals.tooManyConflicts ~= error
+    error.isTemporary || Refusals.tooManyConflicts ~= error
   }
 }
 

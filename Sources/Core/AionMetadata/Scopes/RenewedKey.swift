@@ -150,8 +150,7 @@ final class RenewedKey: Sendable {
 extension ClusterError {
   /// Whether a later renewal may succeed.
   fileprivate var passes: Bool {
-    if case .busy = self { return true }
     if case .diskFull = self { return true }
-    return isOutage || self == .cancelled
+    return isTemporary || self == .cancelled
   }
 }

@@ -60,7 +60,7 @@ final class Transaction {
       guard Refusals.conditionFailed ~= failure else {
         // In an outage, release all transactions that wait behind this one. Otherwise each would
         // begin only when the one before it has timed out.
-        if failure.isOutage { turn?.end(withSuccessors: true) }
+        if failure.isTemporary { turn?.end(withSuccessors: true) }
         _ = try outcome.get()
         throw failure
       }
@@ -125,13 +125,5 @@ final class Transaction {
     turn?.end()
     turn = Turn(for: claims, on: source.identity)
     await turn?.wait()
-  }
-}
-
-extension ClusterError {
-  var isOutage: Bool {
-    if case .unreachable = self { return true }
-    if case .notLeader = self { return true }
-    return self == .outcomeUnknown
   }
 }

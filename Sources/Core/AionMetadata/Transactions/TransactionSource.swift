@@ -218,7 +218,7 @@ final class TransactionSource: @unchecked Sendable {
       } catch {
         // The member may have lost the pin, and refused by a later state. So ask again below, with
         // the conditions.
-        if error.isOutage || error == .cancelled { throw error }
+        if error.isTemporary || error == .cancelled { throw error }
       }
       hasLostPin = true
     }

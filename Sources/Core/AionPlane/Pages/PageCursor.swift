@@ -40,7 +40,7 @@ package struct PageCursor: Sendable {
     ticketNumber = position?.ticket ?? ticket?.number
   }
 
-  /// - Parameter query: For the keys behind the last page.
+  /// - Parameter query: For the keys behind the last page. The first may have a mark of its own.
   /// - Throws: `Refusals.listingChanged`.
   package mutating func page(
     for query: some PagedKeys
@@ -48,7 +48,7 @@ package struct PageCursor: Sendable {
     renewal = nil
     var query = query
     if !allowsLaterStates, let mark { query.mark = mark }
-    query.pin = ticketNumber.map { StatePin(ticket: $0, index: mark?.readAt) }
+    query.pin = ticketNumber.map { StatePin(ticket: $0, index: (mark ?? query.mark)?.readAt) }
     let page = try await source.answer(to: query)
     // Without a mark, the next page could be of any state.
     guard page.next == nil || page.mark != nil else { throw .lacking("the mark of a page") }
@@ -82,9 +82,3 @@ package protocol PagedKeys: StateQuery where Answer == MetadataPage {
 
 extension MetadataQuery: PagedKeys {}
 extension RangeQuery: PagedKeys {}
-
-extension ClusterError {
-  package static func lacking(_ part: String) -> ClusterError {
-    .other(sqlState: "08P01", message: "the member's answer lacks \(part)")  // protocol_violation
-  }
-}

@@ -56,7 +56,7 @@ package struct MetadataFollower: Sendable {
         return .edits(change.edits.filter { isFollowed($0.key) }, at: change.index)
       } catch {
         changes = nil
-        isGroupAway = reached != nil && plane._parts.querySender != nil && error.passesWithTime
+        isGroupAway = reached != nil && plane._parts.querySender != nil && error.isTemporary
         if try mayListAgain(after: error, &attempts) { continue }
         guard isGroupAway else { throw error }
       }
@@ -300,15 +300,5 @@ extension PageSource {
     var query = MetadataQuery(key: MetadataKey(database: .cluster, bytes: key))
     query.overdueRule = .shown
     return try await answer(to: query).index
-  }
-}
-
-extension ClusterError {
-  /// Whether the client's role does not allow the call.
-  package var isForbidden: Bool { sqlState == "42501" }
-
-  fileprivate var passesWithTime: Bool {
-    if case .unreachable = self { return true }
-    return if case .notLeader = self { true } else { false }
   }
 }

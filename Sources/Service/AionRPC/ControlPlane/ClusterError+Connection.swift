@@ -1,4 +1,5 @@
 import AionModel
+import AionPlane
 import NIOSSL
 
 extension ConnectionEnd {
@@ -55,8 +56,8 @@ extension ClusterError {
   /// Whether another attempt may succeed, perhaps at another member.
   var isWorthAnother: Bool {
     switch self {
-    case .notLeader, .closed, .unreachable, .busy, .storageFailed, .diskFull: true
-    default: false
+    case .closed, .storageFailed, .diskFull: true
+    default: isTemporary && self != .outcomeUnknown
     }
   }
 }
