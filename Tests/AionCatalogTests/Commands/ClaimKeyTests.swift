@@ -108,27 +108,6 @@ struct ClaimKeyTests {
     log(CommandBatch(.raiseFeatureLevel(to: 6)))
     #expect(try ages.claiming(batch(1), in: state.snapshot, at: now) == batch(1))
   }
-
-  @Test("A cache of level 6 follows keyed writes, and fetches the state rather than repeat one")
-  mutating func earlierCache() throws {
-    log(CommandBatch(.openSession))
-    var cache = ClusterState(try state.snapshot.fetched(at: 6))
-    func change(sequence: SequenceNumber) throws -> Change {
-      var batch = batch(1)
-      batch.commands.append(.putMetadata([1], value: [2]))
-      batch.stamp = SessionStamp(session: 1, sequence: sequence, answeredBelow: 1)
-      batch = try ages.claiming(batch, in: state.snapshot, at: now)
-      let outcome = log(batch)
-      return Change(at: state.snapshot.applied, batch: batch, outcome: outcome)
-    }
-    let first = try change(sequence: 1)
-    #expect(first.canBeFollowed(knowing: 6, in: state.snapshot))
-    let readable = try #require(first.readable(at: 6, in: 7))
-    #expect(readable.batch.levels.known <= 6)
-    let fits = cache.apply(readable)
-    #expect(fits)
-    #expect(try !change(sequence: 2).canBeFollowed(knowing: 6, in: state.snapshot))
-  }
 }
 
 extension CommandRow {

@@ -131,23 +131,6 @@ struct HiddenKeyTests {
     #expect((entries(in: id).first?.index == machine.snapshot.applied) == (id == 5))
   }
 
-  @Test("A cache of level 6 follows the drop, and fetches the state after the undrop")
-  mutating func earlierCache() throws {
-    var cache = ClusterState(try machine.snapshot.fetched(at: 6))
-    func change(_ command: Command) throws -> Change {
-      let applied = try machine.apply(command)
-      return Change(at: applied.index, batch: CommandBatch(command), outcome: .success(applied))
-    }
-    let drop = try change(.dropHidingKeys(2))
-    #expect(drop.canBeFollowed(knowing: 6, in: machine.snapshot))
-    let readable = try #require(drop.readable(at: 6, in: 7))
-    #expect(readable.batch.commands == [.dropKeeping(.database(2))])
-    let fits = cache.apply(readable)
-    #expect(fits)
-    #expect(try machine.snapshot.fetched(at: 6).hiddenKeys.isEmpty)
-    #expect(try !change(.undrop(.database(2))).canBeFollowed(knowing: 6, in: machine.snapshot))
-  }
-
   @Test("A plane that raises its own level does so only for a large drop", arguments: [10, 9_000])
   func ownLevel(keys: Int) throws {
     var machine = try Machine.shop(with: .raiseFeatureLevel(to: .floor))

@@ -50,7 +50,7 @@ struct OutcomeWireTests {
     #expect(try roundTrip(.success(idle), inWords: true) == .success(idle))
   }
 
-  @Test("The outcomes of level 7 are in a field that release 0.7.0 skips")
+  @Test("The outcomes of level 7 are in a field of their own, as sessions store them")
   func skippedByPreviousRelease() throws {
     let applied = Applied(
       index: 9, catalogVersion: 0, placementEpoch: 0,

@@ -11,8 +11,9 @@ struct EarlierCacheTests {
 
   @Test(
     "It follows every change, with the same outcomes and keys, and never fetches the state again",
-    arguments: [6, 7] as [FeatureLevel], 0..<TestRun.count(full: 100, quick: 2 as UInt64))
-  mutating func follows(level: FeatureLevel, seed: UInt64) throws {
+    arguments: 0..<TestRun.count(full: 100, quick: 2 as UInt64))
+  mutating func follows(seed: UInt64) throws {
+    let level = FeatureLevel.oldestCaller
     var generator = FullStoreGenerator(seed: seed)
     var caches: [ClusterState] = []
     var missing: Set = ["done", "sum", "reserved", "skipped", "usedReserve", "full", "refused"]
@@ -26,18 +27,16 @@ struct EarlierCacheTests {
       missing.subtract(Self.kinds(of: outcome))
       let group = machine.snapshot
       let context: Comment = "seed \(seed), \(batch), \(outcome): \(TestRun.command())"
-      try #require(change.canBeFollowed(knowing: level, in: group), context)
-      let readable = change.readable(at: level, in: .newest)
+      try #require(change.canBeFollowed(knowing: level), context)
+      let readable = change.readable(at: level)
       for place in caches.indices {
-        if let readable {
-          let found = caches[place].apply(readable.batch, at: index)
-          try #require(found == readable.outcome, context)
-          try #require(caches[place].wasChanged, context)
-        }
+        let found = caches[place].apply(readable.batch, at: index)
+        try #require(found == readable.outcome, context)
+        try #require(caches[place].wasChanged, context)
         let differences = caches[place].snapshot.differences(of: MetadataRecord.self, since: group)
         try #require(differences.isEmpty, context)
         let expiries = caches[place].snapshot.differences(of: ExpiryRecord.self, since: group)
-        try #require(expiries.isEmpty || level < .expiresKeys, context)
+        try #require(expiries.isEmpty, context)
       }
     }
     #expect(missing == [], "seed \(seed)")
@@ -48,31 +47,5 @@ struct EarlierCacheTests {
     case .success(let applied): applied.outcomes.map { String("\($0)".prefix { $0 != "(" }) }
     case .failure(let error): [error.isOfFullRoom ? "full" : "refused"]
     }
-  }
-
-  private mutating func change(by command: Command) throws -> Change {
-    let applied = try machine.apply(command)
-    return Change(at: applied.index, batch: CommandBatch(command), outcome: .success(applied))
-  }
-
-  private mutating func shown(for command: Command) throws -> [Command]? {
-    try change(by: command).readable(at: 6, in: 7)?.batch.commands
-  }
-
-  @Test("At level 6 it gets plain puts and deletions, and neither renewals nor reservations")
-  mutating func plainForms() throws {
-    let put = Command.putMetadata([1], value: Array("4".utf8))
-    #expect(try shown(for: .addToMetadata([1], amount: 4)) == [put])
-    #expect(try shown(for: .putExpiring([1], value: Array("4".utf8), expiry: .renewed)) == [put])
-    #expect(try shown(for: .renewMetadata([1], expecting: 3)) == nil)
-    #expect(try shown(for: .reserveNumbers([1], count: 1)) == nil)
-    #expect(try shown(for: .expireMetadata([1], in: .cluster, since: 4)) == [.deleteMetadata([1])])
-  }
-
-  @Test("At level 6 it cannot follow the deletion of a range")
-  mutating func range() throws {
-    try machine.apply(.putMetadata([1], value: []))
-    let deletion = try change(by: .deleteMetadataRange(from: [1], before: nil))
-    #expect(!deletion.canBeFollowed(knowing: 6, in: machine.snapshot))
   }
 }

@@ -18,15 +18,12 @@ struct EarlierClientTests {
       let outcome = state.apply(batch, at: index)
       guard let change = state.change(by: batch, at: index, to: outcome) else { continue }
       let context: Comment = "seed \(seed), \(batch): \(TestRun.command())"
-      let readable = change.readable(at: .floor, in: state.snapshot.featureLevel)
-      if change.canBeFollowed(knowing: .floor, in: state.snapshot),
-        readable.map({ follower.apply($0) }) ?? true
-      {
-        let level = readable?.batch.levels.known ?? .first
-        try #require(level <= .floor, context)
+      let readable = change.readable(at: .oldestCaller)
+      if change.canBeFollowed(knowing: .oldestCaller), follower.apply(readable) {
+        try #require(readable.batch.levels.known <= .oldestCaller, context)
         followed += 1
       } else {
-        follower = ClusterState(try state.snapshot.fetched(at: .floor))
+        follower = ClusterState(try state.snapshot.fetched(at: .oldestCaller))
       }
       let (own, group) = (follower.snapshot, state.snapshot)
       try #require(own.databases() == group.databases(), context)

@@ -30,19 +30,14 @@ final class AionCtlBackupTests {
     try await Program.aionctl(["snapshot", "verify", file.path] + options)
   }
 
-  @Test("An aionctl of the previous release saves all records, or none")
+  @Test("An aionctl of the previous release saves a state whose records it knows")
   func earlier() async throws {
     shared.apply(CommandBatch(.raiseFeatureLevel(to: .newest)))
     write()
-    let endpoint = try await shared.serve(1, clientLevel: .floor)
+    let endpoint = try await shared.serve(1, clientLevel: .oldestCaller)
     let words = ["snapshot", "save", file.path, "-s", "\(endpoint.address)", "--timeout", "120"]
     #expect(try await Program.aionctl(words).exitCode == 0)
-    let whole = try Data(contentsOf: file)
-    // A record of the newest kind.
-    shared.apply(CommandBatch(.claimKey([1], fingerprint: 1, owner: 1, expiredThrough: 0)))
-    let refused = try await Program.aionctl(words)
-    #expect(refused.exitCode == 1 && refused.errors.contains("would leave out"))
-    #expect(try Data(contentsOf: file) == whole)
+    #expect(try await verify().exitCode == 0)
     await endpoint.close()
   }
 

@@ -84,7 +84,6 @@ package struct ReplicaReport: Hashable, Sendable {
   package var election: ShardElection?
   package var loss: CopyLoss?
   package var splitRefusal: String?
-  /// It is no `problem`, because a control plane of release 0.3.0 would fail over without guards.
   package var stall: Stall?
   /// From a leader that commits: the voters that make no progress, ascending.
   package var behind: [NodeID] = []
@@ -152,7 +151,6 @@ package struct HostAnswer: Hashable, Sendable {
   /// After a restore, a replica whose assignment is omitted goes on without a lease, until its
   /// listed copy is among these. Nil if it must stop at once.
   package var stops: [ShardKey]?
-  /// Zero from releases before 0.5.0.
   package var featureLevel = FeatureLevel.first
 
   package init(_ heartbeat: HeartbeatAnswer) { self.heartbeat = heartbeat }

@@ -4,7 +4,7 @@ package import AionPlane
 extension CommandProposer {
   /// The entries of those keys that exist, all of one state.
   ///
-  /// It takes one request, unless the values exceed one answer or the member is of release 0.7.0.
+  /// It takes one request, unless the values exceed one answer.
   package func entriesOfOneState(
     at keys: [[UInt8]], in database: DatabaseID
   ) async throws(ClusterError) -> [MetadataEntry] {
@@ -28,13 +28,9 @@ extension AtomicEdit {
     var entries: [MetadataEntry] = []
     while !missing.isEmpty {
       let answer = try await read(.keys(Array(missing), in: database))
-      guard let count = answer.counts.first, count > 0 else { break }
+      guard let count = answer.counts.first, count > 0 else { throw .lacking("the keys") }
       entries += answer.page.entries
       missing = missing.dropFirst(count)
-    }
-    // A member of release 0.7.0 answers only for one key at a time.
-    for key in missing {
-      entries += try await read(.key(MetadataKey(database: database, bytes: key))).page.entries
     }
     return entries
   }

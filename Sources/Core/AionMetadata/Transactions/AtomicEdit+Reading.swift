@@ -47,11 +47,9 @@ extension AtomicEdit: KeySource {
     }[...]
     while !missing.isEmpty {
       let answer = try await read(.keys(Array(missing), in: database))
-      guard let count = answer.counts.first, count > 0 else { break }
+      guard let count = answer.counts.first, count > 0 else { throw .lacking("the keys") }
       missing = missing.dropFirst(count)
     }
-    // A member of release 0.7.0 answers only for one key at a time.
-    for key in missing { _ = try await read(.key(MetadataKey(database: database, bytes: key))) }
   }
 
   /// Before a listing or a count: the draft cannot show a sum until it has read that key.

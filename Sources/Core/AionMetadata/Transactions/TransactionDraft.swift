@@ -123,7 +123,7 @@ extension TransactionDraft {
         let own = StateCondition(.key(key, index: entry?.index ?? .zero))
         try note(entry, at: key, checkedBy: answer.condition ?? own)
       }
-    case .prefix: preconditionFailure("only a client of release 0.7.0 lists by a prefix")
+    case .prefix: preconditionFailure("a transaction lists a range, and never a prefix")
     case .listing(let query): _ = try note(answer, listing: query)
     case .counts(let ranges): try note(answer, counting: ranges)
     case .database, .table:

@@ -143,10 +143,7 @@ final class TransactionSource: @unchecked Sendable {
       ticket = ticket ?? client.pinTickets.take()
       read.pin = ticket?.pin(at: read.checkedAt)
     }
-    let answer = try await answer(to: read, by: client)
-    // A member from before the floor skips parts of the question, and so answers wrongly.
-    guard answer.level >= .floor else { throw .needsFeatureLevel(.floor, current: answer.level) }
-    return answer
+    return try await answer(to: read, by: client)
   }
 
   /// The state of the earlier reads, unless this one meets an overdue key there. The earlier reads

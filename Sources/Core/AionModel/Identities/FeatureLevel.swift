@@ -12,9 +12,11 @@ public struct FeatureLevel: Identity {
 
   /// The level that every release knows. Every log begins with it.
   public static let first: FeatureLevel = 0
-  /// The level of release 0.7.0, the oldest that runs beside this one. Lower levels occur only in
-  /// stored data: a control plane raises them before it takes a write.
+  /// The lowest level at which a control plane runs. Lower levels occur only in stored data: a
+  /// control plane raises them before it takes a write.
   package static let floor: FeatureLevel = 6
+  /// The level of release 0.8.0, the oldest whose members and clients work with this one.
+  package static let oldestCaller: FeatureLevel = 7
   /// The highest level that this release knows.
   public static let newest: FeatureLevel = 8
 

@@ -14,7 +14,6 @@ package struct LossTolerance: Hashable, Sendable, Codable {
   package var zones = 0
   /// The names of the first shards that prevent the next level; none where only counts are needed.
   package var obstacles: [String] = []
-  /// Nil from releases before 0.6.0.
   package var members: MemberReserve?
 
   package init() {}

@@ -17,20 +17,18 @@ package struct ShardHealth: Hashable, Sendable, Codable {
   package var suspectReplicas = 0
   /// The silent nodes whose replicas are not replaced, because too many nodes are silent.
   package var withheldNodes = 0
-  /// Nil from releases before 0.6.0.
   package var causes: CauseCounts?
   /// What an operator should look at beside the counts. JSON and the wire have only their texts.
   package var findings: [ClusterVerdict.Finding] = []
 
-  /// Nil where they are unknown: on a member that does not lead, and in releases up to 0.3.0.
+  /// Nil on a member that does not lead.
   package var conditions: Conditions?
   /// Nil unless a live node reports its disk.
   package var space: SpaceHealth?
   /// Nil without shards, and where `conditions` is.
   package var tolerance: LossTolerance?
-  /// Nil from releases before 0.6.0.
   package var catalog: CatalogStanding?
-  /// About the whole cluster; nil from releases up to 0.4.0.
+  /// About the whole cluster.
   package var verdict: ClusterVerdict.Level?
   /// The texts of its findings; nil if there are none, or they were not asked for.
   package var reasons: [String]?
@@ -106,7 +104,7 @@ package struct ShardHealth: Hashable, Sendable, Codable {
 package struct ShardProblems: Hashable, Sendable {
   package var shard: ShardDescriptor
   package var problems: [String]
-  /// By the worst of them; nil from releases up to 0.3.0.
+  /// By the worst of them.
   package var condition: ShardCondition?
 
   package init(_ shard: ShardDescriptor, _ problems: [String], condition: ShardCondition? = nil) {

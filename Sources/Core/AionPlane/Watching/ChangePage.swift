@@ -8,11 +8,11 @@ public struct ChangePage: Hashable, Sendable {
   /// There are no further changes up to this index.
   public var through: LogIndex
   /// How current the member is that has sent the page. Nil for a page that has not come over the
-  /// network, and from releases before 0.3.0.
+  /// network.
   public var contact: MemberContact?
   /// For `Interest.entries`, in place of `changes`.
   package var entries: [MetadataChange] = []
-  /// Whether its sender has applied the reader's interest. Releases before 0.6.0 do not.
+  /// Whether its sender has applied the reader's interest.
   package var isFiltered = false
 
   package var isEmpty: Bool { changes.isEmpty && entries.isEmpty }

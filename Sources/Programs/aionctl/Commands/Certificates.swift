@@ -189,7 +189,7 @@ extension Certificates {
     @Option(
       help: """
         Its role. A monitor is a reader without the hashes of passwords. The role keys may use \
-        only the keys under --read and --write; members before 0.7.0 find no role in it.
+        only the keys under --read and --write.
         """)
     var role: CertificateOrder.Role
     @Option(help: .init("A prefix that it may read; repeat it for more.", valueName: "prefix"))

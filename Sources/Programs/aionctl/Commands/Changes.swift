@@ -184,7 +184,6 @@ extension Change {
       + (batch.origin?.cause.map { "  because \(JSONValue.text($0))" } ?? "")
   }
 
-  /// Servers of release 0.1.0 do not send the time.
   fileprivate var isTimeKnown: Bool { proposedAt != .epoch }
 
   /// Whether the change only opens or closes sessions of clients.

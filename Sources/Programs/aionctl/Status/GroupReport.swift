@@ -153,8 +153,7 @@ extension GroupReport {
     statuses.contains { $0.role == .leader || $0.leader != nil && !namesFormerLeader($0) }
   }
 
-  /// Whether the leader that a member names says itself that it does not lead any more. A member of
-  /// release 0.1.0 that recovers goes on naming the last one.
+  /// Whether the leader that a member names says itself that it does not lead any more.
   private func namesFormerLeader(_ status: ServiceStatus) -> Bool {
     statuses.contains {
       $0.replica.replica == status.leader && $0.role != .leader && $0.term >= status.term

@@ -12,8 +12,7 @@ struct Position<Key: Sendable>: Sendable {
 extension Form {
   /// The key, a separator that no key can have, and the mark.
   ///
-  /// A member of release 0.7.0 cannot read that as a key, and so refuses it. It does take any text
-  /// as the name of a role or a policy; their separator sorts lowest, so it skips none of those.
+  /// The name of a role or a policy can be any printable text, so those have another separator.
   var position: Form<Position<Value>> {
     let isName = (try? read(.text("a" + ListingMark.separator))) != nil
     let separator = isName ? "\u{1F}" : ListingMark.separator

@@ -3,7 +3,6 @@ package import AionModel
 /// When a certificate ends, and for how long it was issued.
 package struct CertificateLife: Hashable, Sendable {
   package let end: WallTime
-  /// Nil from a member before 0.7.0.
   package let length: Duration?
 
   package init(until end: WallTime, length: Duration? = nil) {

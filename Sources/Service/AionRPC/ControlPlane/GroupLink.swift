@@ -38,20 +38,10 @@ final class GroupLink: CommandProposer {
   nonisolated(nonsending) func propose(
     _ batch: CommandBatch
   ) async throws(ClusterError) -> Applied {
-    while true {
-      let era = directory.cluster.era
-      guard case .applied(let applied) = try await answer(to: Operation.propose(batch)) else {
-        throw .unreadable
-      }
-      let isUsable = directory.cluster.withFounding { founding in
-        if let closed = batch.closedSession { founding.noteClosed(closed) }
-        guard case .opened(let session)? = applied.outcomes.first else { return true }
-        founding.noteOpened(session, in: era)
-        return !founding.isFormer(session)
-      }
-      // Writes of an earlier era may still carry that id, so the client needs another.
-      if isUsable || batch != CommandBatch(.openSession) { return applied }
+    guard case .applied(let applied) = try await answer(to: Operation.propose(batch)) else {
+      throw .unreadable
     }
+    return applied
   }
 
   func read<Answer: Sendable>(
@@ -213,7 +203,7 @@ extension GroupLink {
       guard !isTriedOnce, failure.isWorthAnother, await pause(before: attempts) else {
         guard Task.isCancelled else { throw failure }
         // A write that may have had an effect has left the loop above.
-        throw operation.session == nil ? .cancelled : .cancelledUnsent
+        throw operation.isOfSession ? .cancelledUnsent : .cancelled
       }
     }
   }

@@ -11,8 +11,8 @@ package protocol GroupRequest: WireMessage, Sendable {
   var isShort: Bool { get }
   /// Whether it may go to a new leader while the old one has not answered.
   var isMovable: Bool { get }
-  /// The session in which it writes, or which it closes.
-  var session: SessionID? { get }
+  /// Whether it writes in a session, or closes one.
+  var isOfSession: Bool { get }
 
   /// Its error if it names an index of another era than the client has now.
   func refusal(inEra era: () -> Era) -> ClusterError?
@@ -20,7 +20,7 @@ package protocol GroupRequest: WireMessage, Sendable {
 
 extension GroupRequest {
   package var isMovable: Bool { mayBeRepeated }
-  package var session: SessionID? { nil }
+  package var isOfSession: Bool { false }
 
   package func refusal(inEra era: () -> Era) -> ClusterError? { nil }
 }
@@ -38,9 +38,9 @@ extension Operation: GroupRequest {
     return if case .applyOnce? = batch.commands.first { true } else { batch.stamp != nil }
   }
 
-  package var session: SessionID? {
-    guard case .propose(let batch) = self else { return nil }
-    return batch.stamp?.session ?? batch.closedSession
+  package var isOfSession: Bool {
+    guard case .propose(let batch) = self else { return false }
+    return if case .closeSession? = batch.commands.first { true } else { batch.stamp != nil }
   }
 
   package var isShort: Bool {
@@ -48,11 +48,5 @@ extension Operation: GroupRequest {
     case .propose, .read, .status, .heartbeat: true
     case .snapshot, .changes, .manage: false
     }
-  }
-}
-
-extension CommandBatch {
-  var closedSession: SessionID? {
-    if case .closeSession(let session)? = commands.first { session } else { nil }
   }
 }

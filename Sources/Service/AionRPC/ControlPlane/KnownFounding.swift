@@ -6,7 +6,7 @@ package import AionPlane
 /// A group that is wiped and bootstrapped again from the same list has the same id, and counts its
 /// indexes from 1 again. So does a directory that is put back, from an earlier index. A client that
 /// kept running must use nothing that it has learned before: its watch would skip the first new
-/// changes, and its session might be another client's. It notices the first case by the marks of
+/// changes. It notices the first case by the marks of
 /// the members, and the second by a log that ends before an index that it has seen. Either begins
 /// a new era.
 package struct KnownFounding: Sendable {
@@ -17,17 +17,13 @@ package struct KnownFounding: Sendable {
   package private(set) var highest = LogIndex.zero
   /// The same for all earlier eras. A caller may still hold such an index.
   package private(set) var formerHighest = LogIndex.zero
-  /// The open sessions with counted ids, which groups below feature level 6 give.
-  private var sessions: Set<SessionID> = []
-  /// The sessions of earlier eras. The present log may give their ids to other clients.
-  private var formerSessions: Set<SessionID> = []
 
   /// Each recovery of a member adds one. With more, the client starts again from one member's.
   private static var mostIncarnations: Int { 256 }
 
   package init() {}
 
-  /// - Parameter met: Nil for a member of an earlier release, which cannot be told apart.
+  /// - Parameter met: Nil for a node, which has no marks.
   package func isOwn(_ met: FoundingMarks?) -> Bool {
     guard let met, let marks else { return true }
     return marks.isSameFounding(as: met)
@@ -62,21 +58,5 @@ package struct KnownFounding: Sendable {
     era = era.next
     formerHighest = max(formerHighest, highest)
     highest = .zero
-    formerSessions.formUnion(sessions)
-    sessions = []
   }
-}
-
-// MARK: - Sessions
-
-extension KnownFounding {
-  package func isFormer(_ session: SessionID) -> Bool { formerSessions.contains(session) }
-
-  /// - Parameter era: In which the client has asked for it.
-  package mutating func noteOpened(_ session: SessionID, in era: Era) {
-    guard !session.isRandom else { return }
-    if era == self.era { sessions.insert(session) } else { formerSessions.insert(session) }
-  }
-
-  package mutating func noteClosed(_ session: SessionID) { sessions.remove(session) }
 }

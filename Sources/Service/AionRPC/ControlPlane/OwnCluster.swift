@@ -47,10 +47,7 @@ final class OwnCluster: Sendable {
   /// the old group.
   func refusal(of request: some GroupRequest) -> ClusterError? {
     if let refusal = request.refusal(inEra: { era }) { return refusal }
-    guard let session = request.session else { return nil }
-    if let refusal = LogOfClient.required?.refusal(after: log) { return refusal }
-    guard !session.isRandom, withFounding({ $0.isFormer(session) }) else { return nil }
-    return .sessionExpired(session)
+    return request.isOfSession ? LogOfClient.required?.refusal(after: log) : nil
   }
 
   /// Connects to a server of this cluster, or of its successor. The connection may lead to a member

@@ -58,7 +58,7 @@ public struct RemoteConfiguration: Sendable {
   public var discoveryInterval = Duration.seconds(30)
   /// Whether the client uses only the addresses that it was given, and the members there pass on,
   /// once, the requests that only the leader handles: for a forwarded port, or the one address of a
-  /// load balancer. Members of earlier releases pass nothing on. Without it a client finds the
+  /// load balancer. Without it a client finds the
   /// members by itself and asks the leader directly, which is faster. It is then relayed only
   /// while it cannot reach the leader.
   public var isRelayed = false

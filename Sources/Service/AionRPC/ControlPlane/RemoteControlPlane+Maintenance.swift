@@ -9,7 +9,7 @@ extension RemoteControlPlane {
   ///
   /// - Parameter isDryRun: Whether to change nothing, and to return the plans only.
   /// - Returns: The plans, in the order in which they were carried out.
-  /// - Throws: `unknownDatabase`; code 0A000 when the servers run an earlier release.
+  /// - Throws: `unknownDatabase`.
   public func maintain(
     _ database: DatabaseID, isDryRun: Bool = false
   ) async throws(ClusterError) -> [MaintenanceStep] {

@@ -17,7 +17,7 @@ package protocol ElectorRequest: LeaderRequest {
 
 extension ElectorRequest {
   package static var number: UInt32 { 15 }
-  /// Without it, release 0.7.0 answers with lines of text.
+  /// Always set, as the protocol has it.
   static var typedField: UInt32 { 5 }
 
   package var mayBeRepeated: Bool { true }

@@ -4,8 +4,7 @@ package import AionModel
 /// Asks the leader for one pass of maintenance over the shards of a database, by the policy that
 /// its server is configured with (aion.v1.Maintenance).
 ///
-/// It is sent in place of an `Operation`. It is not a case of that enum, because servers of release
-/// 0.1.0 would not know it.
+/// It is sent in place of an `Operation`.
 package struct MaintenanceRequest: Hashable, Sendable {
   package var database: DatabaseID
   /// Whether the pass runs on a copy of the state, to see its plans only.

@@ -78,8 +78,7 @@ package enum Management: Hashable, Sendable {
   case transferLeadership(to: ReplicaID?)
   /// Writes a snapshot on the member that is asked, and deletes the log that the snapshot replaces.
   case compact
-  /// As `compact`, and deletes all older log and snapshots. It is no option of `compact`, because
-  /// release 0.7.0 would skip the option, and report success.
+  /// As `compact`, and deletes all older log and snapshots.
   case eraseHistory
 }
 

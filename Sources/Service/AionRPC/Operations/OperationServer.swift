@@ -210,11 +210,11 @@ package struct OperationServer<Service: ControlPlaneService>: Sendable {
 extension ClientIdentity {
   /// A client that skips records or commands which it does not know would get a wrong state.
   fileprivate func requireKnownLevel() throws(ClusterError) {
-    guard knownLevel < .floor else { return }
+    guard knownLevel < .oldestCaller else { return }
     throw .other(
       sqlState: "0A000",
       message: "a client that fetches the state or follows changes must send a known_level of "
-        + "\(FeatureLevel.floor) or more in its hello; upgrade it")
+        + "\(FeatureLevel.oldestCaller) or more in its hello; upgrade it")
   }
 }
 

@@ -19,8 +19,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
     /// The index up to which the member has the leader's log. Only the leader knows it; nil on
     /// other members.
     public var matched: LogIndex?
-    /// The highest feature level that it knows; nil while it does not answer, and when release
-    /// 0.1.0 reports it.
+    /// The highest feature level that it knows; nil while it does not answer.
     public var knownLevel: FeatureLevel?
 
     public init(peer: PeerIdentity, votes: Bool, matched: LogIndex? = nil) {
@@ -93,7 +92,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   public var problem: String?
   /// The members, in the order of their ids.
   public var members: [Member]
-  /// The release of the program; empty if it is older than 0.1.0.
+  /// The release of the program.
   public var release: String
   /// The size of the member's data directory; nil if it is not known.
   public var usedSpace: ByteCount?
@@ -135,7 +134,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   /// All that is wrong with the member, the worst first.
   package var problems: [String] { [problem, lostFiles, slowness].compactMap(\.self) }
 
-  /// The `problem` of a member that was removed begins with these words, also in release 0.2.0.
+  /// The `problem` of a member that was removed begins with these words.
   package static let removalWords = "it was removed from its group"
 
   /// The `problem` of an initial member that waits for the others begins with these words.

@@ -59,21 +59,16 @@ struct ChangeSender: Sendable {
     _ read: ChangePage, of watch: ChangeWatch, asked index: LogIndex
   ) async throws(ClusterError) {
     var page = read
-    var groupLevel = FeatureLevel.floor
-    if client.knownLevel < .newest, !page.changes.isEmpty {
-      let state = try await service.snapshot(.local(atLeast: page.through))
-      groupLevel = state.featureLevel
-      let level = client.knownLevel
-      if let last = page.changes.last(where: { !$0.canBeFollowed(knowing: level, in: state) }) {
-        throw .compacted(asked: index, oldest: last.index.next)
-      }
+    let level = client.knownLevel
+    if level < .newest, let last = page.changes.last(where: { !$0.canBeFollowed(knowing: level) }) {
+      throw .compacted(asked: index, oldest: last.index.next)
     }
     page.contact = service.contact
     page.isFiltered = watch.interest != .everything
     var part = WireWriter()
     let count = page.changes.count + page.entries.count
     for place in 0..<count {
-      let (last, bytes) = field(at: place, of: page, by: watch, in: groupLevel)
+      let (last, bytes) = field(at: place, of: page, by: watch)
       part.raw(bytes)
       // A refusal may repeat the longest name of its batch. The client would end its connection at
       // such a frame, again and again.
@@ -90,7 +85,7 @@ struct ChangeSender: Sendable {
 
   /// One change, as a field of its page. A page has either batches or entries.
   private func field(
-    at place: Int, of page: ChangePage, by watch: ChangeWatch, in level: FeatureLevel
+    at place: Int, of page: ChangePage, by watch: ChangeWatch
   ) -> (LogIndex, [UInt8]) {
     if page.changes.isEmpty {
       let change = page.entries[place]
@@ -104,7 +99,7 @@ struct ChangeSender: Sendable {
     let change = page.changes[place]
     func encode() -> [UInt8] {
       let allowed = client.readsPasswords ? change : change.hidingPasswords()
-      guard let shown = allowed?.readable(at: client.knownLevel, in: level) else { return [] }
+      guard let shown = allowed?.readable(at: client.knownLevel) else { return [] }
       var writer = WireWriter()
       writer.message(1) { shown.encode(into: &$0) }
       return writer.take()

@@ -9,7 +9,7 @@ final class MemberStatuses: Sendable {
     var asked: [Address: (time: ContinuousClock.Instant, answer: Task<Void, Never>)] = [:]
     /// The outcome of the last request that has ended; nil for no answer.
     var known: [Address: (time: ContinuousClock.Instant, status: ServiceStatus?)] = [:]
-    /// The last ones that each has given. A member before release 0.6.0 gives none.
+    /// The last ones that each has given.
     var facts: [Address: MemberFacts] = [:]
     /// The number of calls of `outdate`.
     var generation = 0

@@ -23,7 +23,7 @@ final class PeerSettings: Sendable {
     for setting in ShardingSetting.all where setting.scope == .maintenance {
       values[setting.key] = setting.written(sharding)
     }
-    // Release 0.7.0 has no third value, and must not seem to differ during an upgrade.
+    // The previous release sends these two, and must not seem to differ during an upgrade.
     values[ShardingKey.enabled.rawValue] = "\(sharding.isEnabled)"
     values["enabled is set"] = sharding.isEnabled ? nil : "\(sharding.enabled != nil)"
     // The order of these attributes has no meaning.

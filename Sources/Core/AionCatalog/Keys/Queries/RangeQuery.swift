@@ -5,9 +5,6 @@ package import AionWire
 
 /// The first or the last entries of a range of keys. The answer is one page of them, whose `next`
 /// is its last key if the range has more.
-///
-/// It has a name of its own, because members before 0.7.0 would skip further fields of a
-/// `MetadataQuery`, and answer with other keys.
 package struct RangeQuery: StateQuery {
   package static let name = "metadata range"
   package var range: MetadataRange

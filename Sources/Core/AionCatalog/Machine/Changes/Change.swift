@@ -16,7 +16,7 @@ public struct Change: Hashable, Sendable {
   /// The result of applying the batch.
   public var outcome: BatchOutcome
   /// The time of the proposal by the proposer's clock, for people: nothing depends on it. It is
-  /// `WallTime.epoch` if the time is not known, as from a server of release 0.1.0.
+  /// `WallTime.epoch` if the time is not known.
   public var proposedAt: WallTime
   /// Empty unless this process has applied the batch. It is neither sent nor compared.
   package let summary: ChangeSummary

@@ -50,11 +50,11 @@ import AionWire
 ///   new tables then looks past it (`checkExistingTables`).
 /// - If it needs the time, the control plane that owns the log fills that in
 ///   (CommandBatch+Timing.swift).
-/// - If clients of the previous release must follow it, translate it in `plainForms`. Otherwise
-///   their caches fetch the whole state after each such command.
+/// - If clients of the previous release must follow it, translate it in `Change.readable`.
+///   Otherwise their caches fetch the whole state after each such command.
 /// - If it returns a value, add a case of `CommandOutcome`, its wire form in Applied+Wire.swift and
 ///   outcome.proto, and a sample in `OutcomeWireTests`. The compiler does not report a missing
-///   decoding. A program at the floor rejects an outcome that it does not know, so a new outcome
+///   decoding. An earlier release rejects an outcome that it does not know, so a new outcome
 ///   goes into the field that such a program skips (`isOfKeys`).
 /// - If the function for callers reads the state first, use a `StateQuery` and `ask`. Otherwise a
 ///   client fetches the complete state for each call.

@@ -20,8 +20,7 @@ extension Applied {
     }
     for warning in warnings { writer.string(7, warning) }
     guard hasOutcomesOfKeys else { return }
-    // Release 0.7.0 reads the outcomes in a state's sessions, and refuses one that it does not
-    // know. So these are in a field that it skips.
+    // Sessions store these bytes, and digests include them, so these outcomes keep their own field.
     for (place, outcome) in outcomes.enumerated() where outcome.isOfKeys {
       writer.message(8) { outcome.encode(into: &$0, place: place) }
     }
