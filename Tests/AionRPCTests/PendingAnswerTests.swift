@@ -132,7 +132,7 @@ struct PendingAnswerTests {
 
     let contact: MemberContact? = nil
     let pins = PinnedStates()
-    let asLeader: (any LeaderService)? = nil
+    let asLeader: any LeaderService = SharedReplica(plane: SharedPlane(), replica: 1)
 
     func watch(_: Interest, from: LogIndex) throws(ClusterError) -> ChangeWatch { throw .closed }
     func forceRemoval(of replica: ReplicaID) throws(ClusterError) { throw .closed }

@@ -12,7 +12,7 @@ struct FollowingTests {
     let base: SharedReplica
     let age: Duration?
     let pins = PinnedStates()
-    let asLeader: (any LeaderService)? = nil
+    let asLeader: any LeaderService = SharedReplica(plane: SharedPlane(), replica: 1)
 
     var contact: MemberContact? { MemberContact(applied: base.plane.snapshot.applied, age: age) }
 

@@ -177,7 +177,7 @@ final class SharedPlane: Sendable {
     if Task.isCancelled { throw .cancelled }
   }
 
-  fileprivate func refusal() -> ClusterError {
+  func refusal() -> ClusterError {
     contents.withLock { contents in
       .notLeader(
         leader: contents.leader.flatMap { try? NodeID("node-\($0)") },
@@ -207,7 +207,7 @@ struct SharedReplica: ControlPlaneService {
   let replica: ReplicaID
   var pins = PinnedStates()
   var contact: MemberContact? { nil }
-  var asLeader: (any LeaderService)? { nil }
+  var asLeader: any LeaderService { self }
 
   func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     guard plane.leader == replica else { throw plane.refusal() }
@@ -265,18 +265,6 @@ struct SharedReplica: ControlPlaneService {
     let answer = plane.hear(heartbeat)
     while plane.holdsAnswers, !Task.isCancelled { await Task.yield() }
     return answer
-  }
-
-  /// Returns more plans than fit on a page. Their status repeats the cause, if there is one.
-  func maintain(
-    _ request: MaintenanceRequest
-  ) async throws(ClusterError) -> [MaintenanceStep] {
-    guard plane.leader == replica else { throw plane.refusal() }
-    return (1...1_500).map { number in
-      MaintenanceStep(
-        kind: "repair", plan: "\(request.database)/1/shard-\(number)",
-        status: request.cause ?? (request.isDryRun ? "planned" : "applied at epoch 7"))
-    }
   }
 
   func manage(_ management: Management) async throws(ClusterError) -> ServiceStatus {

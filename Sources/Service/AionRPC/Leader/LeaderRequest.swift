@@ -30,9 +30,6 @@ package protocol LeaderRequest: FurtherRequest {
     by leader: some LeaderService, for client: ClientIdentity
   ) async throws(ClusterError) -> Answer
 
-  /// For a server that is no `LeaderService`. By default it refuses.
-  func answer(byPlain service: some ControlPlaneService) async throws(ClusterError) -> Answer
-
   /// The items that carry the answer. Each must fit into a frame.
   static func pages(of answer: Answer) -> [[UInt8]]
   /// A first page begins the answer anew, because the request may have been repeated.
@@ -45,12 +42,6 @@ package protocol LeaderRequest: FurtherRequest {
 }
 
 extension LeaderRequest {
-  package func answer(
-    byPlain service: some ControlPlaneService
-  ) async throws(ClusterError) -> Answer {
-    throw .watchesNoShards
-  }
-
   package static func end(of answer: Answer) -> OperationAnswer? { nil }
 
   package static func complete(_ answer: Answer?, with end: OperationAnswer) -> Answer? {
@@ -64,12 +55,7 @@ extension LeaderRequest {
       isRead ? $0.pages.reduce(0) { $0 + $1.count } : 0
     }) {
       () throws(ClusterError) -> (pages: [[UInt8]], end: OperationAnswer?) in
-      let whole: Answer
-      if let leader = service.asLeader {
-        whole = try await answer(by: leader, for: client)
-      } else {
-        whole = try await answer(byPlain: service)
-      }
+      let whole = try await answer(by: service.asLeader, for: client)
       return (Self.pages(of: whole), Self.end(of: whole))
     }
     guard let made else { throw .cancelled }

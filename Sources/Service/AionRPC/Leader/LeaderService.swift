@@ -17,7 +17,7 @@ package enum KnownRequests {
 package protocol LeaderService: Sendable {
   typealias Author = ChangeOrigin.Author
 
-  /// As `ControlPlaneService.maintain`, but passes the steps on as they are carried out.
+  /// Runs one maintenance pass over a database, or only plans it, and passes its steps on.
   ///
   /// - Parameter steps: Returns false to end the pass.
   func maintain(
@@ -44,9 +44,4 @@ package protocol LeaderService: Sendable {
   // Any member answers these.
   func noteBackup()
   var ownFacts: MemberFacts { get }
-}
-
-extension ClusterError {
-  static let watchesNoShards = ClusterError.other(
-    sqlState: "0A000", message: "this server does not watch shards")
 }

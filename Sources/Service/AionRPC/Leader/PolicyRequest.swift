@@ -20,13 +20,6 @@ package struct PolicyRequest: Hashable, LeaderRequest {
     try await leader.policyReports(self)
   }
 
-  package func answer(
-    byPlain service: some ControlPlaneService
-  ) async throws(ClusterError) -> [PolicyReport] {
-    guard let candidate else { throw .watchesNoShards }
-    return [PolicyReport(candidate, in: try await service.snapshot(.linearizable))]
-  }
-
   package static func pages(of answer: [PolicyReport]) -> [[UInt8]] { answer.map { $0.encoded() } }
 
   package static func read(

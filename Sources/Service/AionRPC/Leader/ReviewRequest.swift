@@ -21,12 +21,6 @@ package struct ReviewRequest: LeaderRequest {
     try await leader.review(commands)
   }
 
-  package func answer(
-    byPlain service: some ControlPlaneService
-  ) async throws(ClusterError) -> Review {
-    try await service.snapshot(.linearizable).review(commands)
-  }
-
   package func encode(into writer: inout WireWriter) {
     writer.message(Self.number) { CommandBatch(commands).encode(into: &$0) }
   }

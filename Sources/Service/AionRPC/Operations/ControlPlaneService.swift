@@ -52,8 +52,8 @@ package protocol ControlPlaneService: Sendable {
   var pins: PinnedStates { get }
   /// Nil for a service whose keys do not expire.
   var expirer: Expirer? { get }
-  /// Nil for a service that supervises no nodes and shards.
-  var asLeader: (any LeaderService)? { get }
+  /// The supervisor of its nodes and shards.
+  var asLeader: any LeaderService { get }
 
   /// Removes a member although no live majority may stay.
   func forceRemoval(of replica: ReplicaID) async throws(ClusterError)
@@ -69,11 +69,6 @@ package protocol ControlPlaneService: Sendable {
   /// - Throws: `notLeader` when this member does not lead; the reason when the registration is
   ///   refused.
   func heartbeat(_ heartbeat: Heartbeat) async throws(ClusterError) -> HeartbeatAnswer
-
-  /// Runs one maintenance pass over a database, or returns its plans only.
-  ///
-  /// - Throws: `notLeader` when this member does not lead; `unknownDatabase`.
-  func maintain(_ request: MaintenanceRequest) async throws(ClusterError) -> [MaintenanceStep]
 }
 
 extension ControlPlaneService {
@@ -92,13 +87,6 @@ extension ControlPlaneService {
 
   /// By default each read has a call of its own.
   package func sharesSnapshot(for query: Query) -> Bool { false }
-
-  /// For services without maintenance.
-  package func maintain(
-    _ request: MaintenanceRequest
-  ) async throws(ClusterError) -> [MaintenanceStep] {
-    throw .other(sqlState: "0A000", message: "this server maintains no shards")
-  }
 
   /// From the state alone.
   package func answer(

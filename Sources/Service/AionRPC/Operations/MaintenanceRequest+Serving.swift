@@ -20,12 +20,7 @@ extension MaintenanceRequest: FurtherRequest {
     var signed = self
     signed.author = client.origin.author
     let pages = StepPages(items)
-    if let leader = service.asLeader {
-      try await leader.maintain(signed) { await pages.send($0) }
-    } else {
-      guard !hasOptions else { throw .watchesNoShards }
-      guard await pages.send(try await service.maintain(signed)) else { throw .cancelled }
-    }
+    try await service.asLeader.maintain(signed) { await pages.send($0) }
     guard await pages.finish() else { throw .cancelled }
     return .status(await service.status())
   }

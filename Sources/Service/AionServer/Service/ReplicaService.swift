@@ -22,7 +22,7 @@ struct ReplicaService: ControlPlaneService {
   var cluster: ClusterID { switchboard.cluster }
   var pins: PinnedStates { switchboard.pins }
   var expirer: Expirer? { switchboard.plane?.expirer }
-  var asLeader: (any LeaderService)? { self }
+  var asLeader: any LeaderService { self }
 
   func plane() throws(ClusterError) -> ReplicatedControlPlane {
     guard let plane = switchboard.plane else { throw .closed }
