@@ -48,7 +48,6 @@ let system: [Target] = [
   .systemLibrary(name: "CJemalloc"),
   .systemLibrary(
     name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"]), .brew(["sqlite"])]),
-  .systemLibrary(name: "CEpoll"),
   .systemLibrary(name: "CLinuxFiles"),
   .systemLibrary(name: "CWallClock"),
   .target(name: "CHostileSystem"),
@@ -248,7 +247,7 @@ let development: [Target] = [
       "AionModel", "AionWire", "AionCatalog", "AionPlane", "AionPlacement", "AionCluster",
       "AionRPC",
       "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
-      nioEmbedded, nioSSL, .target(name: "CEpoll", condition: .when(platforms: [.linux])),
+      nioSSL,
       "AionText", "AionLeadership", "HostsRig", "StoreRig", "StoreEngine", "StoreService",
       "CSQLite", "aionctl",
     ]),

@@ -77,15 +77,13 @@ struct BenchmarkProgramTests {
     #expect(try instructions(cost: 104, "--tolerance", "5").exitCode == 0)
   }
 
-  @Test(
-    "cluster has a figure for each load generator, with --tasks also for the bare one's tasks",
-    .processGroup)
+  @Test("cluster has a figure for the Swift client", .processGroup)
   func measuresCluster() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let ended = try Program.run(
       "aionbench",
       [
-        "cluster", "--alone", "--tasks", "--only", "read", "--clients", "4", "--sharing", "2",
+        "cluster", "--alone", "--only", "read", "--clients", "4", "--sharing", "2",
         "--rounds", "1", "--seconds", "1", "--directory", folder, "--json",
       ])
     #expect(ended.exitCode == 0, "\(ended.errors)")
@@ -93,6 +91,6 @@ struct BenchmarkProgramTests {
     let samples = try #require((report as? [String: Any])?["samples"] as? [[String: Any]])
     #expect(
       samples.map { $0["service"] as? String }
-        == ["aiond", "aiond, bare", "aiond, bare with tasks"])
+        == ["aiond"])
   }
 }

@@ -13,7 +13,7 @@ enum Layers {
     Layer(
       name: "vocabulary",
       modules: [
-        "AionModel", "AionWire", "AionText", "CLZ4", "CCRC32C", "CJemalloc", "CEpoll",
+        "AionModel", "AionWire", "AionText", "CLZ4", "CCRC32C", "CJemalloc",
         "CLinuxFiles",
         "CSQLite", "CWallClock", "CSecondProcess",
       ],
@@ -86,7 +86,7 @@ enum Layers {
   static let programs = Layer(
     name: "programs", modules: [],
     outside: pure.union(system).union([
-      "ArgumentParser", "Logging", "UnixSignals", "NIOCore", "NIOEmbedded", "NIOSSL",
+      "ArgumentParser", "Logging", "UnixSignals", "NIOCore", "NIOSSL",
       "SwiftASN1", "Crypto", "X509",
     ]))
 

@@ -7,13 +7,15 @@ struct AiondService: MeasuredService {
   let name = "aiond"
   let rig: ClusterRig
   let record: BenchmarkRecord
+  /// The only member that the clients ask; by default they know all.
+  var member: Int?
 
   var processes: [Int32] { rig.processIdentifiers }
 
   func run(
     _ request: ServiceRequest, by clients: ClientNumbers, for seconds: Int
   ) async throws -> ServiceFigures {
-    let planes = (0..<clients.connections).map(rig.benchmarkClient)
+    let planes = (0..<clients.connections).map { rig.benchmarkClient($0, of: member) }
     let start = Mutex<ContinuousClock.Instant?>(nil)
     let record = record
     let latencies = try await withThrowingTaskGroup(of: [UInt32].self) { group in

@@ -11,15 +11,14 @@ import Foundation
 struct ClusterBenchmark: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "cluster",
-    abstract: "Three aiond beside three etcd on loopback: writes, reads, failover.",
+    abstract: "The Swift client with three aiond, beside three etcd on loopback.",
     discussion: """
-      The load generator of etcd is h2load, which is written in C and needs little CPU time. It \
-      sends gRPC requests to the leader. aiond is measured twice: with the shipped client and a \
-      session for each connection, and in the same way as etcd, with one thread that only sends \
-      requests and checks the answers. All load generators run on the machine that they measure. \
-      "CPU µs" is the CPU time of the service's three processes per request, without the clients. \
-      Needs etcd, etcdctl and h2load (Debian: etcd-server, etcd-client, nghttp2-client); with \
-      --alone only aiond is measured.
+      aiond gets its load from the shipped client, with a session for each connection. The load \
+      generator of etcd is h2load, which is written in C and needs little CPU time. It sends gRPC \
+      requests to the leader. Both run on the machine that they measure. "CPU µs" is the CPU time \
+      of the service's three processes per request, without the clients. Needs etcd, etcdctl and \
+      h2load (Debian: etcd-server, etcd-client, nghttp2-client); with --alone only aiond is \
+      measured. tools/race compares the servers alone, and their failover.
 
       Without --put, the clients write and read a record of the catalog. The benchmark runs the \
       etcd that is on PATH.
@@ -37,26 +36,20 @@ struct ClusterBenchmark: AsyncParsableCommand {
   @Option(help: "Seconds of one measurement.")
   var seconds = 2
 
-  @Option(help: "How often the leader of aiond is killed to measure failover.")
-  var failovers = 5
-
   @Flag(help: "Measure aiond only.")
   var alone = false
-
-  @Flag(help: "Also measure the bare generator with a task for each client, to show their cost.")
-  var tasks = false
 
   @Flag(help: "Use TLS for clients and between members, for both services.")
   var tls = false
 
   @Flag(
-    help: "Put against put: both services store 256 bytes under one key. No reads, no failover.")
+    help: "Put against put: both services store 256 bytes under one key. No reads.")
   var put = false
 
   @Flag(help: "With --put: aionctl changes and etcdctl watch follow the writes meanwhile.")
   var watcher = false
 
-  @Option(help: "Measure this only, and no failover.")
+  @Option(help: "Measure this only.")
   var only: ServiceRequest?
 
   @Option(help: "Where to put the data directories; must be on the disk to measure.")
@@ -70,9 +63,7 @@ struct ClusterBenchmark: AsyncParsableCommand {
       throw ValidationError("--put measures writes, and --watcher needs --put")
     }
     if put { only = .write }
-    guard rounds > 0, seconds > 0, failovers >= 0 else {
-      throw ValidationError("rounds and seconds: above 0; failovers: 0 and up")
-    }
+    guard rounds > 0, seconds > 0 else { throw ValidationError("rounds and seconds: above 0") }
     for (name, numbers) in [("clients", clients), ("sharing", sharing)] {
       guard !numbers.isEmpty, numbers.allSatisfy({ (1...4_096).contains($0) }) else {
         throw ValidationError("\(name): 1 to 4096")
@@ -101,17 +92,13 @@ struct ClusterBenchmark: AsyncParsableCommand {
     let record = BenchmarkRecord(isMetadata: put)
     try rig.startAll()
     _ = try await rig.leader()
-    var aiond: [any MeasuredService] = [
-      AiondService(rig: rig, record: record), BareAiondService(rig: rig, record: record),
-    ]
-    if tasks { aiond.append(BareAiondService(rig: rig, record: record, hasTasks: true)) }
     func watched(_ service: any MeasuredService, by command: [String]) -> any MeasuredService {
       guard watcher else { return service }
       return WatchedService(
         base: service, watcher: command, mark: record.name, file: folder + "/watched")
     }
     let follower = [ProgramPath.find("aionctl") ?? "aionctl", "changes", "--follow", "--json"]
-    aiond = aiond.map { watched($0, by: follower + rig.clientOptions) }
+    let aiond = [watched(AiondService(rig: rig, record: record), by: follower + rig.clientOptions)]
     if put { _ = try await rig.benchmarkClient(0).propose(.raiseFeatureLevel(to: .newest)) }
     var report = ClusterReport()
     if alone {
@@ -122,10 +109,6 @@ struct ClusterBenchmark: AsyncParsableCommand {
       defer { etcd.close() }
       report.samples = try await measure(
         aiond + [watched(etcd, by: ["etcdctl", "watch", record.name] + etcd.clientOptions)])
-    }
-    for number in 0..<(only == nil ? failovers : 0) {
-      say("failover \(number + 1) of \(failovers)")
-      report.add(try await FailoverClock(rig: rig, record: record).run())
     }
     return report
   }

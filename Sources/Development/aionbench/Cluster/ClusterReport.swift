@@ -3,13 +3,6 @@ import Foundation
 /// The figures of a run, for people and for machines.
 struct ClusterReport: Encodable {
   var samples: [ServiceSamples] = []
-  private(set) var withoutLeader = Sample(name: "without a leader, ms")
-  private(set) var withoutWrite = Sample(name: "without a write, ms")
-
-  mutating func add(_ failover: FailoverClock.Figures) {
-    withoutLeader.add(failover.withoutLeader)
-    withoutWrite.add(failover.withoutWrite)
-  }
 
   var text: String {
     var table = Table(
@@ -31,14 +24,7 @@ struct ClusterReport: Encodable {
         ratio(sample) { $1.processorTime.median / $0.processorTime.median },
       ])
     }
-    guard !withoutLeader.rounds.isEmpty else { return table.text }
-    var failover = Table(header: ["after SIGKILL of aiond's leader", "median", "lowest", "highest"])
-    for sample in [withoutLeader, withoutWrite] {
-      failover.add([
-        sample.name, grouped(sample.median), grouped(sample.lowest), grouped(sample.highest),
-      ])
-    }
-    return table.text + "\n\n" + failover.text
+    return table.text
   }
 
   /// The figures of a service divided by etcd's.

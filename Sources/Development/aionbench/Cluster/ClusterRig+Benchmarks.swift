@@ -16,9 +16,10 @@ extension ClusterRig {
   }
 
   /// The shipped client with its default settings.
-  func benchmarkClient(_ number: Int) -> RemoteControlPlane {
+  func benchmarkClient(_ number: Int, of member: Int? = nil) -> RemoteControlPlane {
     var configuration = RemoteConfiguration(
-      addresses: addresses, name: "bench-\(number)", seed: UInt64(number))
+      addresses: member.map { [addresses[$0 - 1]] } ?? addresses, name: "bench-\(number)",
+      seed: UInt64(number))
     configuration.security = security
     return RemoteControlPlane(configuration)
   }

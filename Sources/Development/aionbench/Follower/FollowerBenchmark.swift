@@ -9,7 +9,7 @@ struct FollowerBenchmark: AsyncParsableCommand {
     commandName: "follower",
     abstract: "Writes and reads of three aiond while one follower has a fault, and afterwards.",
     discussion: """
-      Each round starts a new cluster for each fault. The bare client of `aionbench cluster` \
+      Each round starts a new cluster for each fault. The Swift client \
       writes and reads at the leader before the fault and during it. Then the fault ends, and the \
       client writes on until the follower has caught up. Rates are in percent of those before the \
       fault. Needs Linux.

@@ -18,14 +18,14 @@ struct FollowerTrial {
 
   private static let catchingUpLimit = Duration.seconds(120)
 
-  private let service: BareAiondService
+  private let service: AiondService
   private let leader: Int
   private let follower: Int
   private let clients: ClientNumbers
   private let seconds: Int
 
   init(rig: ClusterRig, leader: Int, clients: ClientNumbers, seconds: Int) {
-    service = BareAiondService(rig: rig, record: BenchmarkRecord())
+    service = AiondService(rig: rig, record: BenchmarkRecord(), member: leader)
     self.leader = leader
     follower = leader % 3 + 1
     self.clients = clients
@@ -50,7 +50,14 @@ struct FollowerTrial {
   private func load(
     _ request: ServiceRequest, for time: Int? = nil
   ) async throws -> ServiceFigures {
-    try await service.run(request, at: leader, by: clients, for: time ?? seconds)
+    try await service.run(request, by: clients, for: time ?? seconds)
+  }
+
+  private func applied(at number: Int) async throws -> Double {
+    guard let index = await service.rig.metric("aion_raft_applied_index", of: number) else {
+      throw BenchmarkFailure("aiond shows no metrics")
+    }
+    return index
   }
 
   /// Waits until the follower applies an entry within a tenth of a second after the leader.
@@ -58,10 +65,10 @@ struct FollowerTrial {
     defer { flag.isRaised.store(true, ordering: .relaxed) }
     let start = ContinuousClock.now
     while ContinuousClock.now < start + Self.catchingUpLimit {
-      let goal = try await service.applied(at: leader)
+      let goal = try await applied(at: leader)
       try await Task.sleep(for: .milliseconds(100))
       // A follower that has just started does not answer yet.
-      if let applied = try? await service.applied(at: follower), applied >= goal {
+      if let applied = try? await applied(at: follower), applied >= goal {
         return ContinuousClock.now - start
       }
     }
