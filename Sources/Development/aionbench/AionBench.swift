@@ -40,7 +40,7 @@ struct AionBench: AsyncParsableCommand {
       HoldsBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, CallsBenchmark.self,
       KeysBenchmark.self, OpeningRun.self, PeerRun.self, PeersBenchmark.self,
       PlacementBenchmark.self, QueriesBenchmark.self, RecoverBenchmark.self,
-      SnapshotBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
+      CacheBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
       TransactionsBenchmark.self, UndoBenchmark.self, WatchBenchmark.self,
     ])
 }

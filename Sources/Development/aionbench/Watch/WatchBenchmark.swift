@@ -7,7 +7,7 @@ import Foundation
 struct WatchBenchmark: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "watch",
-    abstract: "What watchers and a restart cost a server, beside etcd.",
+    abstract: "What watchers cost a server, beside etcd.",
     discussion: """
       One aiond and one etcd on loopback. Each watcher has a connection, and gets the keys and \
       values under one prefix. Both stores get the same writes over HTTP, with values of 100 \
@@ -15,21 +15,18 @@ struct WatchBenchmark: ParsableCommand {
 
       The interfaces are measured one after the other. Over HTTP both stores send a stream, and \
       ours has server-sent events. Our own protocol sends each watcher a heartbeat every second, \
-      by which the watcher leaves a member that is cut off. The time of our restart depends on how \
-      much was written after the last interim snapshot.
+      by which the watcher leaves a member that is cut off.
       """)
 
-  @Option(help: "The number of watchers; 0 leaves them out.") var watchers = 1_000
+  @Option(help: "The number of watchers.") var watchers = 1_000
   @Option(help: "The rounds for each figure of the watchers.") var rounds = 9
-  @Option(help: "The keys to load before a restart; 0 leaves it out.") var keys = 1_000_000
   @Flag(help: "Print one JSON object.") var json = false
 
   private static let batchLength = 1_000
 
   func validate() throws {
-    guard (0...16_000).contains(watchers), (1...20).contains(rounds), (0...1_000_000).contains(keys)
-    else {
-      throw ValidationError("--watchers is up to 16,000, --rounds 1 to 20, --keys up to 1,000,000")
+    guard (1...16_000).contains(watchers), (1...20).contains(rounds) else {
+      throw ValidationError("--watchers is 1 to 16,000, and --rounds 1 to 20")
     }
   }
 
@@ -38,17 +35,11 @@ struct WatchBenchmark: ParsableCommand {
     RigInterruption.onExit { try? FileManager.default.removeItem(atPath: folder) }
     let doors = BareWatcher.Door.allCases
     var figures: [String: [Sample]] = [:]
-    for door in doors where watchers > 0 {
+    for door in doors {
       figures[door.rawValue] = try measure(door, at: LoneStore(isEtcd: door.isOfEtcd, in: folder))
     }
-    if watchers > 0, !json { show(doors.map(\.rawValue), of: figures, as: "\(watchers) watchers") }
-    let stores = ["aiond with keys", "etcd with keys"]
-    for (name, isEtcd) in zip(stores, [false, true]) where keys > 0 {
-      StandardError.print("loading \(name) …")
-      figures[name] = try measureRestart(of: LoneStore(isEtcd: isEtcd, in: folder))
-    }
-    if keys > 0, !json { show(stores, of: figures, as: "\(keys) scattered keys") }
-    if json { StandardOutput.print(try figures.jsonText()) }
+    if json { return StandardOutput.print(try figures.jsonText()) }
+    show(doors.map(\.rawValue), of: figures, as: "\(watchers) watchers")
   }
 
   private func show(_ names: [String], of figures: [String: [Sample]], as title: String) {
@@ -95,21 +86,6 @@ struct WatchBenchmark: ParsableCommand {
       for client in clients { try client.receive(value) }
     }
     return [unwatched, watched, batch, sent, idle]
-  }
-
-  private func measureRestart(of store: LoneStore) throws -> [Sample] {
-    var generator = SplitMix64(seed: 1)
-    for first in stride(from: 0, to: keys, by: Self.batchLength) {
-      try store.put(
-        (first..<min(first + Self.batchLength, keys)).map { _ in
-          ("k/" + String(generator.next(), radix: 16), Self.value(by: &generator))
-        })
-    }
-    var (load, restart) = (Sample(name: "the load, s"), Sample(name: "a restart after a kill, s"))
-    load.add(try store.settledTime().seconds)
-    try store.restart()
-    restart.add(try store.settledTime().seconds)
-    return [load, restart]
   }
 
   private static func value(by generator: inout SplitMix64) -> String {
