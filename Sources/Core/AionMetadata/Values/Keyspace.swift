@@ -58,8 +58,8 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   /// `String(keyParts: name)` in its place, to get the form that a typed keyspace has. Otherwise a
   /// name with `,/` in it would be read as two parts.
   public func within(_ first: any KeyPart, _ others: any KeyPart...) -> Keyspace {
-    let parts = ([first] + others).map { String.escaped($0) + String.partEnd }
-    var narrowed = Keyspace(prefix + parts.joined(), in: database)
+    let start = [UInt8](prefix: prefix, parts: [first.keyText] + others.map(\.keyText))
+    var narrowed = Keyspace(String(decoding: start, as: UTF8.self) + String.partEnd, in: database)
     narrowed.reportInvalid = reportInvalid
     narrowed.droppedFields = droppedFields
     narrowed.isWithinParts = true
@@ -110,11 +110,7 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   }
 
   package func stored(_ key: String) -> MetadataKey {
-    var bytes: [UInt8] = []
-    bytes.reserveCapacity(prefix.utf8.count + key.utf8.count)
-    bytes += prefix.utf8
-    bytes += key.utf8
-    return MetadataKey(database: database, bytes: bytes)
+    MetadataKey(database: database, bytes: [UInt8](prefix: prefix, whole: key))
   }
 
   /// Throws the error, unless this keyspace skips invalid entries.
@@ -128,5 +124,7 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   /// Not for use outside this package.
   public func _stored(_ key: any KeyPart) -> _StoredKey { _StoredKey(key: stored(key.keyText)) }
   /// Not for use outside this package.
-  public func _key(from text: String) -> String? { text }
+  public func _key(from text: UnsafeBufferPointer<UInt8>) -> String? {
+    String(validatingKey: text)
+  }
 }

@@ -20,8 +20,14 @@ extension KeyspaceProtocol {
 
   func listing(of query: RangeQuery) -> RangeListing<Entry> {
     RangeListing(of: query) { run, entries, limit throws(ClusterError) in
-      while entries.count < limit, let stored = run.next() {
-        if let entry = try entry(key: stored.key, value: stored.value) { entries.append(entry) }
+      let start = _untyped.prefix.utf8.count
+      var room = limit - entries.count
+      while room > 0, let stored = run.nextKeyAndValue() {
+        guard let key = try key(stored: stored.key, from: start),
+          let value = try value(stored.value, at: stored.key)
+        else { continue }
+        entries.append((key, value))
+        room -= 1
       }
     }
   }
@@ -40,8 +46,9 @@ extension KeyspaceProtocol {
       return listing
     }
     return RangeListing(of: query) { run, keys, limit throws(ClusterError) in
-      while keys.count < limit, let stored = run.next() {
-        if let key = try key(stored: stored.key) { keys.append(key) }
+      let start = _untyped.prefix.utf8.count
+      while keys.count < limit, let stored = run.nextKeyAndValue() {
+        if let key = try key(stored: stored.key, from: start) { keys.append(key) }
       }
     }
   }
@@ -57,12 +64,8 @@ extension Keyspace {
     RangeListing(of: query) { [start = prefix.utf8.count] run, names, limit throws(ClusterError) in
       while true {
         run.takeASCIIKeys(from: start, into: &names, limit: limit)
-        guard names.count < limit, let stored = run.next() else { return }
-        if let name = String(key: stored.key, from: start) {
-          names.append(name)
-        } else if let name = try key(stored: stored.key) {
-          names.append(name)
-        }
+        guard names.count < limit, let stored = run.nextKeyAndValue() else { return }
+        if let name = try key(stored: stored.key, from: start) { names.append(name) }
       }
     }
   }

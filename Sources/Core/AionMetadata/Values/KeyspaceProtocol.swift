@@ -15,7 +15,7 @@ public protocol KeyspaceProtocol<Key, Value>: Sendable {
   /// Not for use outside this package.
   func _stored(_ key: KeyArgument) -> _StoredKey
   /// Not for use outside this package.
-  func _key(from text: String) -> Key?
+  func _key(from text: UnsafeBufferPointer<UInt8>) -> Key?
 }
 
 /// Not for use outside this package.
@@ -36,5 +36,4 @@ extension KeyspaceProtocol {
     try require(length, atMost: Limits.commandBatchLength.bytes, "bytes of the keys of one get")
     return stored
   }
-
 }

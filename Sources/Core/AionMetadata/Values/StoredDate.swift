@@ -1,3 +1,5 @@
+import AionModel
+
 #if canImport(FoundationEssentials)
   import FoundationEssentials
 #else
@@ -22,14 +24,15 @@ extension StoredDate: Codable {
     }
     let seconds = interval.rounded(.down)
     let nanoseconds = min(Int(((interval - seconds) * 1e9).rounded()), 999_999_999)
-    var digits = String(1_000_000_000 + nanoseconds).dropFirst()
-    while digits.last == "0" { digits.removeLast() }
-    let whole = Self.wholeSeconds.format(Date(timeIntervalSinceReferenceDate: seconds))
-    try (digits.isEmpty ? whole : "\(whole.dropLast()).\(digits)Z").encode(to: encoder)
+    try Self.text(ofSeconds: seconds, nanoseconds: nanoseconds).encode(to: encoder)
   }
 
   init(from decoder: any Decoder) throws {
     var text = try String(from: decoder)
+    if let own = text.withUTF8(Self.date(inOwnForm:)) {
+      date = own
+      return
+    }
     let part = text.drop { $0 != "." }.prefix { $0 == "." || $0.isNumber }
     text.removeSubrange(part.startIndex..<part.endIndex)
     guard let fraction = Double("0" + part), let whole = try? Self.wholeSeconds.parse(text) else {
@@ -37,5 +40,63 @@ extension StoredDate: Codable {
         .init(codingPath: decoder.codingPath, debugDescription: "write 2030-01-31T12:00:00Z"))
     }
     date = whole + fraction
+  }
+}
+
+// MARK: - The form that this library writes
+
+// Foundation's calendar takes longer for one date than its JSON coders take for a small struct. So
+// it gets only the dates that other programs wrote in other forms, and those before 1600, some of
+// which it counts by the Julian calendar.
+extension StoredDate {
+  private static var firstYear: Int64 { 1600 }
+  private static var secondsInDay: Int64 { 86_400 }
+  private static var pattern: StaticString { "0000-00-00T00:00:00.000000000" }
+  /// The place of the dot, or of the Z if there is no fraction.
+  private static var wholeLength: Int { 19 }
+
+  /// - Parameter seconds: Whole ones, since Foundation's reference date.
+  private static func text(ofSeconds seconds: Double, nanoseconds: Int) -> String {
+    let time = Int64(seconds + Date.timeIntervalBetween1970AndReferenceDate)
+    let days = floorDivide(time, by: secondsInDay)
+    let (year, month, day) = Gregorian.date(days)
+    let second = Int(time - days * secondsInDay)
+    let text = String(unsafeUninitializedCapacity: pattern.utf8CodeUnitCount + 1) { text in
+      var length = pattern.withUTF8Buffer { text.initialize(fromContentsOf: $0) }
+      text.putDecimal(Int(year), at: 0..<4)
+      text.putDecimal(Int(month), at: 5..<7)
+      text.putDecimal(Int(day), at: 8..<10)
+      text.putDecimal(second / 3_600, at: 11..<13)
+      text.putDecimal(second / 60 % 60, at: 14..<16)
+      text.putDecimal(second % 60, at: 17..<19)
+      text.putDecimal(nanoseconds, at: 20..<29)
+      while text[length - 1] == UInt8(ascii: "0") { length -= 1 }
+      if nanoseconds == 0 { length = wholeLength }
+      text[length] = UInt8(ascii: "Z")
+      return length + 1
+    }
+    guard year < firstYear else { return text }
+    let whole = wholeSeconds.format(Date(timeIntervalSinceReferenceDate: seconds))
+    return String(whole.dropLast()) + text.dropFirst(wholeLength)
+  }
+
+  private static func date(inOwnForm text: TextBytes) -> Date? {
+    func has(_ mark: Unicode.Scalar, at place: Int) -> Bool { text[place] == UInt8(ascii: mark) }
+    let end = text.count - 1
+    guard (wholeLength...pattern.utf8CodeUnitCount).contains(end), has("-", at: 4),
+      has("-", at: 7), has("T", at: 10), has(":", at: 13), has(":", at: 16), has("Z", at: end),
+      end == wholeLength || has(".", at: wholeLength),
+      let year = text.decimal(at: 0..<4), year >= firstYear, let month = text.decimal(at: 5..<7),
+      let day = text.decimal(at: 8..<10), let hour = text.decimal(at: 11..<13), hour < 24,
+      let minute = text.decimal(at: 14..<16), minute < 60,
+      let second = text.decimal(at: 17..<19), second < 60,
+      case let places = min(wholeLength + 1, end)..<end, let digits = text.decimal(at: places)
+    else { return nil }
+    let written = (year: Int64(year), month: Int64(month), day: Int64(day))
+    let days = Gregorian.daysSince1970(written.year, written.month, written.day)
+    guard Gregorian.date(days) == written else { return nil }
+    let time = days * secondsInDay + Int64(hour * 3_600 + minute * 60 + second)
+    let scale = places.reduce(1.0) { scale, _ in scale * 10 }
+    return Date(timeIntervalSince1970: Double(time)) + Double(digits) / scale
   }
 }

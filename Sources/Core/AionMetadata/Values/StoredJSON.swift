@@ -26,6 +26,7 @@ package enum StoredJSON {
   package static func encode<Value: Encodable>(
     _ value: Value, at key: MetadataKey
   ) throws(ClusterError) -> [UInt8] {
+    if isInteger(Value.self) { return unsafeBitCast(value, to: Int.self).json }
     do { return try encoder.encode(value).withUnsafeBytes { [UInt8]($0) } } catch {
       throw Refusals.invalidValue("\(key.words) cannot store this \(Value.self): \(reason(error))")
     }
@@ -34,10 +35,22 @@ package enum StoredJSON {
   package static func decode<Value: Decodable>(
     _ bytes: [UInt8], at key: MetadataKey
   ) throws(ClusterError) -> Value {
+    if let number = integer(bytes, as: Value.self) { return number }
     do { return try decoder.decode(Value.self, from: Data(bytes)) } catch {
       throw Refusals.invalidValue("\(key.words) is no \(Value.self): \(reason(error))")
     }
   }
+
+  /// An integer in the form that `add` reads and writes. A `JSONDecoder` would take a hundred times
+  /// as long. Nil for any other type or form.
+  @inline(__always)
+  static func integer<Value>(_ bytes: [UInt8], as type: Value.Type) -> Value? {
+    guard isInteger(type), let number = Int(json: bytes) else { return nil }
+    return unsafeBitCast(number, to: type)
+  }
+
+  @inline(__always)
+  private static func isInteger(_ type: Any.Type) -> Bool { type == Int.self || type == Int64.self }
 
   /// The stored fields for which the type does not ask; nil if it cannot decode the value.
   static func unknownFields<Value: Decodable>(

@@ -1,3 +1,4 @@
+import AionCatalog
 public import AionModel
 
 /// A keyspace whose keys have a type: one `KeyPart`, or a tuple of up to four.
@@ -14,12 +15,13 @@ public import AionModel
 public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceProtocol {
   /// Not for use outside this package.
   public private(set) var _untyped: Keyspace<Value>
-  private let encode: @Sendable (Key) -> String
-  private let decode: @Sendable (String) -> Key?
+  private let encode: @Sendable (_ prefix: String, Key) -> [UInt8]
+  /// Nil for a key, without its prefix, that is not in its stored form.
+  private let decode: @Sendable (TextBytes) -> Key?
 
   fileprivate init(
-    _ untyped: Keyspace<Value>, encode: @escaping @Sendable (Key) -> String,
-    decode: @escaping @Sendable (String) -> Key?
+    _ untyped: Keyspace<Value>, encode: @escaping @Sendable (_ prefix: String, Key) -> [UInt8],
+    decode: @escaping @Sendable (TextBytes) -> Key?
   ) {
     _untyped = untyped
     self.encode = encode
@@ -27,12 +29,12 @@ public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceP
   }
 
   /// Not for use outside this package.
-  public func _stored(_ key: Key) -> _StoredKey { _StoredKey(key: _untyped.stored(encode(key))) }
+  public func _stored(_ key: Key) -> _StoredKey {
+    _StoredKey(key: MetadataKey(database: _untyped.database, bytes: encode(_untyped.prefix, key)))
+  }
 
   /// Not for use outside this package.
-  public func _key(from text: String) -> Key? {
-    decode(text).flatMap { encode($0).utf8.elementsEqual(text.utf8) ? $0 : nil }
-  }
+  public func _key(from text: UnsafeBufferPointer<UInt8>) -> Key? { decode(text) }
 
   /// The keys with this first part. Each is then named by its second part.
   public func within<A: KeyPart, B: KeyPart>(_ first: A) -> TypedKeyspace<B, Value>
@@ -74,19 +76,32 @@ extension Keyspace {
   /// The same entries, with keys of this type. A key is stored as its `keyText`; after `within`,
   /// as a last part.
   public func keyed<A: KeyPart>(by _: A.Type) -> TypedKeyspace<A, Value> {
-    isWithinParts
-      ? TypedKeyspace(self, encode: { String(keyParts: $0) }, decode: { $0.keyParts(A.self) })
-      : TypedKeyspace(self, encode: { $0.keyText }, decode: { A(keyText: $0) })
+    let first = PartReader<A>.make()
+    guard isWithinParts else {
+      return TypedKeyspace(
+        self, encode: { [UInt8](prefix: $0, whole: $1.keyText) }, decode: first.read)
+    }
+    return TypedKeyspace(self) {
+      [UInt8](prefix: $0, parts: [$1.keyText])
+    } decode: {
+      var parts = PartScanner($0)
+      guard let a = first.next(of: &parts), parts.isAtEnd else { return nil }
+      return a
+    }
   }
 
   /// The same entries, with keys of two parts. A key is stored as by `String(keyParts:)`.
   public func keyed<A: KeyPart, B: KeyPart>(
     by _: A.Type, _: B.Type
   ) -> TypedKeyspace<(A, B), Value> {
-    TypedKeyspace(self) {
-      String(keyParts: $0.0, $0.1)
+    let (first, second) = (PartReader<A>.make(), PartReader<B>.make())
+    return TypedKeyspace(self) {
+      [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText])
     } decode: {
-      $0.keyParts(A.self, B.self)
+      var parts = PartScanner($0)
+      guard let a = first.next(of: &parts), let b = second.next(of: &parts), parts.isAtEnd
+      else { return nil }
+      return (a, b)
     }
   }
 
@@ -94,10 +109,15 @@ extension Keyspace {
   public func keyed<A: KeyPart, B: KeyPart, C: KeyPart>(
     by _: A.Type, _: B.Type, _: C.Type
   ) -> TypedKeyspace<(A, B, C), Value> {
-    TypedKeyspace(self) {
-      String(keyParts: $0.0, $0.1, $0.2)
+    let (first, second, third) = (PartReader<A>.make(), PartReader<B>.make(), PartReader<C>.make())
+    return TypedKeyspace(self) {
+      [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText, $1.2.keyText])
     } decode: {
-      $0.keyParts(A.self, B.self, C.self)
+      var parts = PartScanner($0)
+      guard let a = first.next(of: &parts), let b = second.next(of: &parts),
+        let c = third.next(of: &parts), parts.isAtEnd
+      else { return nil }
+      return (a, b, c)
     }
   }
 
@@ -105,10 +125,16 @@ extension Keyspace {
   public func keyed<A: KeyPart, B: KeyPart, C: KeyPart, D: KeyPart>(
     by _: A.Type, _: B.Type, _: C.Type, _: D.Type
   ) -> TypedKeyspace<(A, B, C, D), Value> {
-    TypedKeyspace(self) {
-      String(keyParts: $0.0, $0.1, $0.2, $0.3)
+    let (first, second) = (PartReader<A>.make(), PartReader<B>.make())
+    let (third, fourth) = (PartReader<C>.make(), PartReader<D>.make())
+    return TypedKeyspace(self) {
+      [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText, $1.2.keyText, $1.3.keyText])
     } decode: {
-      $0.keyParts(A.self, B.self, C.self, D.self)
+      var parts = PartScanner($0)
+      guard let a = first.next(of: &parts), let b = second.next(of: &parts),
+        let c = third.next(of: &parts), let d = fourth.next(of: &parts), parts.isAtEnd
+      else { return nil }
+      return (a, b, c, d)
     }
   }
 }

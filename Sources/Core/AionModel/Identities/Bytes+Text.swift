@@ -5,16 +5,20 @@ extension [UInt8] {
 
   /// Two digits for each byte.
   package var hexadecimal: String {
-    let digits = Array("0123456789abcdef".utf8)
-    return String(
-      decoding: flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }, as: UTF8.self)
+    String(unsafeUninitializedCapacity: 2 * count) { text in
+      for (place, byte) in enumerated() {
+        (text[2 * place], text[2 * place + 1]) = HexDigits.lowercase.digits(of: byte)
+      }
+      return 2 * count
+    }
   }
 
   /// Nil unless the text is two digits for each byte, in either case.
   package init?(hexadecimal text: some Collection<UInt8>) {
-    let digits = text.compactMap { Character(Unicode.Scalar($0)).hexDigitValue }
-    guard digits.count == text.count, digits.count.isMultiple(of: 2) else { return nil }
-    self = stride(from: 0, to: digits.count, by: 2).map { UInt8(digits[$0] << 4 | digits[$0 + 1]) }
+    let capitals = UInt8(ascii: "A")...UInt8(ascii: "F")
+    let lowercased = text.map { capitals.contains($0) ? $0 | 0x20 : $0 }
+    guard let bytes = HexDigits.lowercase.bytes(of: lowercased[...]) else { return nil }
+    self = bytes
   }
 
   /// As in a URI (RFC 3986, section 2.1). Unreserved characters and the slash stay as they are.

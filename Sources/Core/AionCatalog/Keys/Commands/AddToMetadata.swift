@@ -104,22 +104,6 @@ extension Addition: CatalogCommand {
   }
 }
 
-extension Int {
-  /// As a `Keyspace<Int>` stores it.
-  package var json: [UInt8] { Array(String(self).utf8) }
-
-  /// Nil unless it is written as `json` writes it, apart from white space around it.
-  package init?(json value: [UInt8]) {
-    func isSpace(_ byte: UInt8) -> Bool { byte == 32 || byte == 10 || byte == 13 || byte == 9 }
-    var digits = value.drop(while: isSpace)
-    while digits.last.map(isSpace) == true { digits.removeLast() }
-    guard digits.count <= 20, case let text = String(decoding: digits, as: UTF8.self),
-      let number = Int(text), String(number) == text
-    else { return nil }
-    self = number
-  }
-}
-
 extension Refusals {
   /// An addition would pass its `atMost` or its `atLeast`.
   public static let boundPassed = NamedRefusal("ZA143") {

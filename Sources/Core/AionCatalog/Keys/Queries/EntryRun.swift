@@ -45,10 +45,23 @@ package struct EntryRun: Sequence, IteratorProtocol, Sendable {
   package var count: Int { ranks.count }
 
   package mutating func next() -> MetadataEntry? {
-    guard budget > 0, let rank = isReversed ? ranks.popLast() : ranks.popFirst() else { return nil }
-    let entry = fetched.isEmpty ? stored(at: rank) : fetched[rank]
-    budget -= entry.key.count + entry.value.count + MetadataRecord.overhead
-    return entry
+    guard let rank = nextRank() else { return nil }
+    guard fetched.isEmpty else { return takeFetched(at: rank) }
+    let (head, value) = takeStored(at: rank)
+    return MetadataEntry(
+      database: head.database, key: key, value: value, index: head.index,
+      expiry: expiries.expiry(of: MetadataKey(database: head.database, bytes: key)))
+  }
+
+  /// As `next`, but it does not look for an expiry.
+  package mutating func nextKeyAndValue() -> (key: [UInt8], value: [UInt8])? {
+    guard let rank = nextRank() else { return nil }
+    guard fetched.isEmpty else {
+      let entry = takeFetched(at: rank)
+      return (entry.key, entry.value)
+    }
+    let value = takeStored(at: rank).value
+    return (key, value)
   }
 
   /// Takes the next keys as text, without their first `start` bytes, and with no entry in between.
@@ -78,12 +91,22 @@ package struct EntryRun: Sequence, IteratorProtocol, Sendable {
   }
 
   @inline(__always)
-  private mutating func stored(at rank: Int) -> MetadataEntry {
+  private mutating func nextRank() -> Int? {
+    budget <= 0 ? nil : isReversed ? ranks.popLast() : ranks.popFirst()
+  }
+
+  private mutating func takeFetched(at rank: Int) -> MetadataEntry {
+    budget -= fetched[rank].key.count + fetched[rank].value.count + MetadataRecord.overhead
+    return fetched[rank]
+  }
+
+  /// It leaves the entry's key in `key`.
+  @inline(__always)
+  private mutating func takeStored(at rank: Int) -> (head: PackedRecords.Head, value: [UInt8]) {
     advance(to: rank)
     let head = leaf.records.read(at: place, key: &key, value: &value, omitsValue: omitsValues)
-    let large = omitsValues ? nil : leaf.largeValue(at: place)
-    return MetadataEntry(
-      database: head.database, key: key, value: large ?? value, index: head.index,
-      expiry: expiries.expiry(of: MetadataKey(database: head.database, bytes: key)))
+    let whole = (omitsValues ? nil : leaf.largeValue(at: place)) ?? value
+    budget -= key.count + whole.count + MetadataRecord.overhead
+    return (head, whole)
   }
 }

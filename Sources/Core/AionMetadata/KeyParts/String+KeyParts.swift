@@ -1,0 +1,137 @@
+import AionModel
+
+// Each part but the last is followed by ",/". Within a part, each byte up to the comma (0x2C) is
+// written as a comma and two hexadecimal digits. So ",/" sorts before anything that can continue a
+// part, and keys sort as their parts do: "sales,/" comes before "sales-eu,/". With a plain slash,
+// "sales-eu/" would come before "sales/". Other languages read and write these keys, so the form
+// never changes.
+extension String {
+  static let partEnd = ",/"
+
+  /// The key of these parts. Keys of parts sort by the first part, then by the second, and so on.
+  ///
+  ///     try edit.put(grant, at: String(keyParts: user, table), in: grants)
+  public init(keyParts first: any KeyPart, _ others: any KeyPart...) {
+    let key = [UInt8](prefix: "", parts: [first.keyText] + others.map(\.keyText))
+    self.init(decoding: key, as: UTF8.self)
+  }
+
+  /// The parts of a listed key; nil unless it has exactly such parts.
+  ///
+  ///     if let (table, number) = entry.key.keyParts(String.self, Int.self) { … }
+  public func keyParts<each Part: KeyPart>(
+    _ types: repeat (each Part).Type
+  ) -> (repeat each Part)? {
+    guard var rest = partTexts?[...] else { return nil }
+    func take<One: KeyPart>(_: One.Type) throws -> One {
+      guard let part = rest.popFirst().flatMap(One.init(keyText:)) else { throw OtherParts() }
+      return part
+    }
+    do {
+      let parts = (repeat try take(each types))
+      guard rest.isEmpty else { return nil }
+      return parts
+    } catch {
+      return nil
+    }
+  }
+
+  /// Nil if it has a wrong escape.
+  var partTexts: [String]? {
+    var key = self
+    return key.withUTF8 { bytes in
+      var parts = PartScanner(bytes)
+      var texts: [String] = []
+      while !parts.isAtEnd {
+        guard let text = parts.next() else { return nil }
+        texts.append(String(decoding: text.unescaped ?? Array(text.raw), as: UTF8.self))
+      }
+      return texts
+    }
+  }
+}
+
+private struct OtherParts: Error {}
+
+/// It begins an escape or the end of a part, and is the highest byte that is escaped.
+private var comma: UInt8 { UInt8(ascii: ",") }
+private var slash: UInt8 { UInt8(ascii: "/") }
+
+extension [UInt8] {
+  /// The stored key of one part, which is not escaped.
+  init(prefix: String, whole text: String) {
+    self.init()
+    reserveCapacity(prefix.utf8.count + text.utf8.count)
+    self += prefix.utf8
+    self += text.utf8
+  }
+
+  /// The stored key of the parts with these texts.
+  init(prefix: String, parts texts: [String]) {
+    self.init()
+    reserveCapacity(texts.reduce(prefix.utf8.count) { $0 + $1.utf8.count + 2 })
+    self += prefix.utf8
+    for place in texts.indices {
+      if place > 0 { self += String.partEnd.utf8 }
+      var text = texts[place]
+      text.withUTF8 { append(escaping: $0) }
+    }
+  }
+
+  private mutating func append(escaping text: TextBytes) {
+    guard text.contains(where: { $0 <= comma }) else { return self += text }
+    for byte in text {
+      let (high, low) = HexDigits.uppercase.digits(of: byte)
+      if byte <= comma { self += [comma, high, low] } else { append(byte) }
+    }
+  }
+}
+
+/// Goes once through a key of several parts. It borrows the key's bytes.
+struct PartScanner {
+  private let key: TextBytes
+  private var place = 0
+  private(set) var isAtEnd = false
+  /// Whether the parts so far are escaped exactly as this library does it.
+  private(set) var isInStoredForm = true
+
+  init(_ key: TextBytes) { self.key = key }
+
+  /// Nil at the end, and for a wrong escape. `unescaped` is nil for a part without an escape.
+  mutating func next() -> (raw: TextBytes, unescaped: [UInt8]?)? {
+    guard !isAtEnd else { return nil }
+    let start = place
+    var unescaped: [UInt8]?
+    while true {
+      let plain = key[place...].prefix { $0 > comma }
+      unescaped?.append(contentsOf: plain)
+      place = plain.endIndex
+      let raw = TextBytes(rebasing: key[start..<place])
+      isAtEnd = place == key.count
+      if isAtEnd { return (raw, unescaped) }
+      if key[place] == comma, place + 1 < key.count, key[place + 1] == slash {
+        place += 2
+        return (raw, unescaped)
+      }
+      guard let byte = takeLowByte() else { return nil }
+      if unescaped == nil { unescaped = Array(raw) }
+      unescaped?.append(byte)
+    }
+  }
+
+  /// Takes an escape, or a byte that should have had one.
+  private mutating func takeLowByte() -> UInt8? {
+    guard key[place] == comma else {
+      isInStoredForm = false
+      place += 1
+      return key[place - 1]
+    }
+    guard place + 2 < key.count else { return nil }
+    let digits = key[place + 1...place + 2]
+    let byte = HexDigits.uppercase.byte(key[place + 1], key[place + 2])
+    place += 3
+    if let byte, byte <= comma { return byte }
+    isInStoredForm = false
+    return [UInt8](hexadecimal: digits)?.first
+  }
+}

@@ -1,0 +1,44 @@
+/// The hexadecimal digits of one case, as ASCII.
+@usableFromInline
+package struct HexDigits: Sendable {
+  @usableFromInline let ten: UInt8
+
+  @inlinable
+  init(ten: UInt8) { self.ten = ten }
+
+  @inlinable package static var lowercase: Self { Self(ten: UInt8(ascii: "a")) }
+  @inlinable package static var uppercase: Self { Self(ten: UInt8(ascii: "A")) }
+
+  @inlinable
+  package func digits(of byte: UInt8) -> (high: UInt8, low: UInt8) {
+    (digit(byte >> 4), digit(byte & 15))
+  }
+
+  /// Nil unless both are digits of this case.
+  @inlinable
+  package func byte(_ high: UInt8, _ low: UInt8) -> UInt8? {
+    guard let high = value(of: high), let low = value(of: low) else { return nil }
+    return high << 4 | low
+  }
+
+  /// Nil unless the text is two digits of this case for each byte.
+  package func bytes(of text: ArraySlice<UInt8>) -> [UInt8]? {
+    guard text.count.isMultiple(of: 2) else { return nil }
+    var bytes: [UInt8] = []
+    bytes.reserveCapacity(text.count / 2)
+    for place in stride(from: text.startIndex, to: text.endIndex, by: 2) {
+      guard let byte = byte(text[place], text[place + 1]) else { return nil }
+      bytes.append(byte)
+    }
+    return bytes
+  }
+
+  @inlinable
+  func digit(_ value: UInt8) -> UInt8 { value < 10 ? UInt8(ascii: "0") + value : ten + value - 10 }
+
+  @inlinable
+  func value(of digit: UInt8) -> UInt8? {
+    let (number, letter) = (digit &- UInt8(ascii: "0"), digit &- ten)
+    return number < 10 ? number : letter < 6 ? letter + 10 : nil
+  }
+}
