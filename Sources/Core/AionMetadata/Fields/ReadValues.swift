@@ -1,5 +1,5 @@
-import AionCatalog
 public import AionModel
+import AionPlane
 import AionText
 
 /// The values that a transaction has read through a type, so that it cannot erase what it has not
@@ -16,52 +16,50 @@ struct ReadValues {
   struct Put {
     let key: MetadataKey
     let json: [UInt8]
-    let type: any Decodable.Type
+    let type: ValueType
     /// The fields that may go, as `Keyspace.dropping` takes them.
     let dropped: [String]
   }
 
   private struct Reading {
     let json: [UInt8]
-    let type: any Decodable.Type
+    let type: ValueType
     /// Further types through which the transaction has read the same value; usually none.
-    var otherTypes: [any Decodable.Type] = []
+    var otherTypes: [ValueType] = []
 
-    func isRead(as other: any Decodable.Type) -> Bool {
+    func isRead(as other: ValueType) -> Bool {
       type == other || otherTypes.contains { $0 == other }
     }
   }
 
-  /// What was read at each key. The reading is nil once the transaction has deleted the key.
-  private var readings = KeyedValues<Reading?>()
+  /// What was read at each key. A key leaves it when the transaction deletes it.
+  private var readings = OrderedTree<MetadataKey, Reading>()
   private var deleted: [(key: MetadataKey, reading: Reading)] = []
   /// Two puts of each type and list of dropped fields stand for all, because a type writes no field
   /// that it does not know. One of the two is at another key than any deleted one.
   private var puts: [Put] = []
 
-  mutating func note(_ json: [UInt8], at key: MetadataKey, readAs type: any Decodable.Type) {
-    guard var earlier = readings.value(of: key) ?? nil, earlier.json == json else {
-      return readings.set(key, to: Reading(json: json, type: type))
-    }
-    guard !earlier.isRead(as: type) else { return }
-    earlier.otherTypes.append(type)
-    readings.set(key, to: earlier)
+  mutating func note(_ json: [UInt8], at key: MetadataKey, readAs type: ValueType) {
+    guard var earlier = readings.updateValue(Reading(json: json, type: type), forKey: key),
+      earlier.json == json
+    else { return }
+    if !earlier.isRead(as: type) { earlier.otherTypes.append(type) }
+    readings[key] = earlier
   }
 
-  func hasReading(at key: MetadataKey) -> Bool { (readings.value(of: key) ?? nil) != nil }
+  func hasReading(at key: MetadataKey) -> Bool { readings.contains(key) }
 
   /// Forgets what was read at a key that the transaction deletes, so that a later put there may
   /// replace the whole value.
   ///
   /// - Throws: `Refusals.unknownField`.
   mutating func noteDeletion(of key: MetadataKey) throws(ClusterError) {
-    guard let reading = readings.value(of: key) ?? nil else { return }
-    readings.set(key, to: nil)
+    guard let reading = readings.removeValue(forKey: key) else { return }
     try noteDeletion(of: reading, at: key)
   }
 
   mutating func noteDeletion(of range: MetadataRange) throws(ClusterError) {
-    for case (let key, let reading?) in readings.entries where range.contains(key) {
+    for (key, reading) in readings.elements(in: range) {
       try noteDeletion(of: reading, at: key)
     }
     readings.removeAll(in: range)
@@ -78,8 +76,8 @@ struct ReadValues {
   /// - Throws: `Refusals.unknownField`.
   mutating func check(_ put: Put) throws(ClusterError) {
     // A put before the first read cannot be of a value that was read.
-    guard !readings.entries.isEmpty || !deleted.isEmpty else { return }
-    if let reading = readings.value(of: put.key) ?? nil {
+    guard !readings.isEmpty || !deleted.isEmpty else { return }
+    if let reading = readings[put.key] {
       try Self.check(put, inPlaceOf: reading, at: put.key)
     }
     guard isNeededAsSample(put) else { return }

@@ -68,18 +68,18 @@ private final class SnapshotKeys: KeyReader, KeySource {
 
   var _keys: _KeyAccess { _KeyAccess(.source(self)) }
 
-  func value(of key: MetadataKey, readAs _: any Decodable.Type) throws(ClusterError) -> [UInt8]? {
+  func value(of key: MetadataKey, readAs _: ValueType) throws(ClusterError) -> [UInt8]? {
     try state.value(of: key)
   }
 
   func values(
-    of keys: [[UInt8]], in database: DatabaseID, readAs _: any Decodable.Type
+    of keys: [[UInt8]], in database: DatabaseID, readAs _: ValueType
   ) throws(ClusterError) -> [[UInt8]?] {
     try state.values(of: keys, in: database)
   }
 
   func collect<Element: Sendable>(
-    _ listing: RangeListing<Element>, readAs _: (any Decodable.Type)?
+    _ listing: RangeListing<Element>, readAs _: ValueType?
   ) throws(ClusterError) -> [Element] {
     try listing.collect(from: state)
   }

@@ -11,19 +11,19 @@ private struct HoldKeys: KeySource {
   let hold: Hold
 
   nonisolated(nonsending) func value(
-    of key: MetadataKey, readAs type: any Decodable.Type
+    of key: MetadataKey, readAs type: ValueType
   ) async throws(ClusterError) -> [UInt8]? {
     try await read { try await $0.value(of: key, readAs: type) }
   }
 
   nonisolated(nonsending) func values(
-    of keys: [[UInt8]], in database: DatabaseID, readAs type: any Decodable.Type
+    of keys: [[UInt8]], in database: DatabaseID, readAs type: ValueType
   ) async throws(ClusterError) -> [[UInt8]?] {
     try await read { try await $0.values(of: keys, in: database, readAs: type) }
   }
 
   nonisolated(nonsending) func collect<Element: Sendable>(
-    _ listing: RangeListing<Element>, readAs type: (any Decodable.Type)?
+    _ listing: RangeListing<Element>, readAs type: ValueType?
   ) async throws(ClusterError) -> [Element] {
     try await read { try await $0.collect(listing, readAs: type) }
   }

@@ -6,7 +6,7 @@ struct PlaneKeys: KeySource {
   let plane: any CommandProposer
 
   nonisolated(nonsending) func value(
-    of key: MetadataKey, readAs type: any Decodable.Type
+    of key: MetadataKey, readAs type: ValueType
   ) async throws(ClusterError) -> [UInt8]? {
     let joined: [UInt8]?? = try await plane.enclosingAttempt?.join {
       edit throws(ClusterError) -> [UInt8]? in try await edit.value(of: key, readAs: type)
@@ -21,7 +21,7 @@ struct PlaneKeys: KeySource {
   }
 
   nonisolated(nonsending) func values(
-    of keys: [[UInt8]], in database: DatabaseID, readAs type: any Decodable.Type
+    of keys: [[UInt8]], in database: DatabaseID, readAs type: ValueType
   ) async throws(ClusterError) -> [[UInt8]?] {
     let scope = ReadScope.keys(.range(MetadataRange(around: keys, in: database)))
     if plane.enclosingAttempt == nil,
@@ -37,7 +37,7 @@ struct PlaneKeys: KeySource {
   }
 
   nonisolated(nonsending) func collect<Element: Sendable>(
-    _ listing: RangeListing<Element>, readAs type: (any Decodable.Type)?
+    _ listing: RangeListing<Element>, readAs type: ValueType?
   ) async throws(ClusterError) -> [Element] {
     let joined = try await plane.enclosingAttempt?.join { edit throws(ClusterError) in
       try await edit.collect(listing, readAs: type)

@@ -6,7 +6,7 @@ extension AtomicEdit: KeySource {
   public var _keys: _KeyAccess { _KeyAccess(.source(self)) }
 
   nonisolated(nonsending) package func value(
-    of key: MetadataKey, readAs type: any Decodable.Type
+    of key: MetadataKey, readAs type: ValueType
   ) async throws(ClusterError) -> [UInt8]? {
     let known = try attempt.step { draft, isReading throws(ClusterError) -> [UInt8]?? in
       try draft.requireReadable(key.database)
@@ -25,7 +25,7 @@ extension AtomicEdit: KeySource {
   }
 
   nonisolated(nonsending) package func values(
-    of keys: [[UInt8]], in database: DatabaseID, readAs type: any Decodable.Type
+    of keys: [[UInt8]], in database: DatabaseID, readAs type: ValueType
   ) async throws(ClusterError) -> [[UInt8]?] {
     try await fetch(keys, in: database)
     return try step { draft in
@@ -61,7 +61,7 @@ extension AtomicEdit: KeySource {
   }
 
   nonisolated(nonsending) package func collect<Element: Sendable>(
-    _ listing: RangeListing<Element>, readAs type: (any Decodable.Type)?
+    _ listing: RangeListing<Element>, readAs type: ValueType?
   ) async throws(ClusterError) -> [Element] {
     var listing = listing
     while let next = listing.next {

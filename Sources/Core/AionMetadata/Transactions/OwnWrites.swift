@@ -9,42 +9,34 @@ package struct OwnWrites {
 
   /// The keys that were put or deleted one by one; nil stands for a deletion. They take precedence
   /// over `deleted`, because deleting a range removes the earlier values in it.
-  private var values = KeyedValues<[UInt8]?>()
-  /// The ranges that the transaction has deleted. No two of them overlap.
-  private var deleted: [MetadataRange] = []
+  private var values = OrderedTree<MetadataKey, [UInt8]?>()
+  /// The ranges that the transaction has deleted.
+  private var deleted = DisjointRanges()
 
   package init() {}
 
   /// - Returns: Whether the transaction has written this very key before.
   @discardableResult
   package mutating func set(_ key: MetadataKey, to value: [UInt8]?) -> Bool {
-    let count = values.entries.count
-    values.set(key, to: value)
-    return values.entries.count == count
+    values.updateValue(value, forKey: key) != nil
   }
 
   mutating func deleteAll(in range: MetadataRange) {
-    guard !range.isEmpty else { return }
     values.removeAll(in: range)
-    let joined = deleted.filter(range.overlaps).reduce(range) { $0.spanning($1) }
-    deleted = deleted.filter { !range.overlaps($0) } + [joined]
+    deleted.insert(range)
   }
 
   /// Whether it puts or deletes this very key.
-  func names(_ key: MetadataKey) -> Bool { values.value(of: key) != nil }
+  func names(_ key: MetadataKey) -> Bool { values.contains(key) }
 
   /// The value that the transaction has given the key, or `.some(nil)` if it has deleted the key.
   /// Nil if it has not touched the key, so that the stored value counts.
   func value(of key: MetadataKey) -> [UInt8]?? {
-    values.value(of: key) ?? (isInDeletedRange(key) ? .some(nil) : nil)
+    values[key] ?? (deleted.contains(key) ? .some(nil) : nil)
   }
 
   func touches(_ range: MetadataRange) -> Bool {
-    values.entries.contains { range.contains($0.key) } || deleted.contains(where: range.overlaps)
-  }
-
-  private func isInDeletedRange(_ key: MetadataKey) -> Bool {
-    deleted.contains { $0.contains(key) }
+    !values.elements(in: range).isEmpty || !deleted.overlapping(range).isEmpty
   }
 }
 
@@ -54,22 +46,20 @@ extension OwnWrites {
   /// Cuts the query's range where a deleted range begins or ends, and returns the first part. That
   /// part either lies wholly in a deleted range, and needs no stored keys, or overlaps none.
   func firstPart(of query: RangeQuery) -> (query: RangeQuery, isDeleted: Bool) {
+    let ranges = deleted.overlapping(query.range)
+    guard let nearest = query.isReversed ? ranges.last : ranges.first else { return (query, false) }
+    let (whole, gone) = (query.range, query.range.clamped(to: nearest))
+    let isDeleted = query.isReversed ? gone.end == whole.end : gone.start == whole.start
     var part = query
-    for range in deleted where range.overlaps(query.range) {
-      let gone = query.range.clamped(to: range)
-      if query.isReversed ? gone.end == query.range.end : gone.start == query.range.start {
-        part.range = gone
-        return (part, true)
-      }
-      part.range = query.isReversed ? part.range.from(gone.end) : part.range.before(gone.start)
-    }
-    return (part, false)
+    part.range =
+      isDeleted ? gone : query.isReversed ? whole.from(gone.end) : whole.before(gone.start)
+    return (part, isDeleted)
   }
 
   /// Raises the query's limit by the number of keys that the transaction has deleted in its range.
   /// To list 10 entries after deleting 2, it must fetch 12.
   func widening(_ query: RangeQuery) -> RangeQuery {
-    let deletions = values.entries.count { $0.value == nil && query.range.contains($0.key) }
+    let deletions = values.elements(in: query.range).count { $0.value == nil }
     var wider = query
     wider.limit = min(query.limit, .max - deletions) + deletions
     return wider
@@ -81,16 +71,26 @@ extension OwnWrites {
     var entries = page.entries
     if touches(extent) {
       entries.removeAll { value(of: MetadataKey(of: $0)) != nil }
-      for case (let key, let value?) in values.entries where extent.contains(key) {
-        entries.append(
-          MetadataEntry(database: key.database, key: key.bytes, value: value, index: .zero))
-      }
+      entries += firstPuts(in: extent, of: query)
       entries.sort { MetadataKey(of: $0) < MetadataKey(of: $1) }
       if query.isReversed { entries.reverse() }
     }
     guard entries.count >= query.limit else { return (entries, extent) }
     entries.removeLast(entries.count - query.limit)
     return (entries, query.extent(through: entries.last?.key))
+  }
+
+  /// In the order of the query, and up to its limit.
+  private func firstPuts(in range: MetadataRange, of query: RangeQuery) -> [MetadataEntry] {
+    var written = values.elements(in: range)[...]
+    var puts: [MetadataEntry] = []
+    while puts.count < query.limit,
+      let (key, value) = query.isReversed ? written.popLast() : written.popFirst()
+    {
+      guard let value else { continue }
+      puts.append(MetadataEntry(database: key.database, key: key.bytes, value: value, index: .zero))
+    }
+    return puts
   }
 }
 
@@ -100,13 +100,12 @@ extension OwnWrites {
   /// The parts of a range whose stored keys the transaction has deleted or overwritten. They do not
   /// overlap, so a count can subtract the stored keys of each.
   func replacedParts(of range: MetadataRange) -> [MetadataRange] {
-    let keys = values.entries.map(\.key).filter { range.contains($0) && !isInDeletedRange($0) }
-    return deleted.filter(range.overlaps).map(range.clamped)
-      + keys.sorted().map(MetadataRange.init(only:))
+    let keys = values.elements(in: range).map(\.key).filter { !deleted.contains($0) }
+    return deleted.overlapping(range).map(range.clamped) + keys.map(MetadataRange.init(only:))
   }
 
   func countOfPuts(in range: MetadataRange) -> Int {
-    values.entries.count { $0.value != nil && range.contains($0.key) }
+    values.elements(in: range).count { $0.value != nil }
   }
 }
 

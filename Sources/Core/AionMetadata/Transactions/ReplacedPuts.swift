@@ -31,8 +31,8 @@ private struct LaterWrites {
   }
 
   /// The effect of the next write of each key. It takes precedence over `deleted`.
-  private var effects: [MetadataKey: Effect] = [:]
-  private var deleted: [MetadataRange] = []
+  private var effects = OrderedTree<MetadataKey, Effect>()
+  private var deleted = DisjointRanges()
 
   func replace(_ write: KeyWrite) -> Bool {
     switch write {
@@ -58,11 +58,11 @@ private struct LaterWrites {
   }
 
   private mutating func prepend(deletionOf range: MetadataRange) {
-    effects = effects.filter { !range.contains($0.key) }
-    deleted.append(range)
+    effects.removeAll(in: range)
+    deleted.insert(range)
   }
 
   private func effect(on key: MetadataKey) -> Effect {
-    effects[key] ?? (deleted.contains { $0.contains(key) } ? .replacesAll : .dependsOnKey)
+    effects[key] ?? (deleted.contains(key) ? .replacesAll : .dependsOnKey)
   }
 }

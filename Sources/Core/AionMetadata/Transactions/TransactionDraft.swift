@@ -29,10 +29,10 @@ struct TransactionDraft {
   private(set) var writes = OwnWrites()
   var readValues = ReadValues()
   /// A nil value stands for a key without one.
-  private var fetched = KeyedValues<[UInt8]?>()
+  private var fetched = OrderedTree<MetadataKey, [UInt8]?>()
   /// The additions to keys whose values are not known. A read of such a key turns them into a
   /// value in `writes`.
-  private var additions = KeyedValues<[Addition]>()
+  private var additions = OrderedTree<MetadataKey, [Addition]>()
   /// The keys that were read with an expiry, or that the transaction has given one.
   private var expiring: Set<MetadataKey> = []
   /// Whether a write may have replaced an earlier put.
@@ -77,11 +77,11 @@ extension TransactionDraft {
 
   /// Nil if the key must be fetched.
   func knownValue(of key: MetadataKey) -> [UInt8]?? {
-    writes.value(of: key) ?? fetched.value(of: key)
+    writes.value(of: key) ?? fetched[key]
   }
 
   /// The same, and notes that the closure gets it.
-  mutating func value(of key: MetadataKey, readAs type: any Decodable.Type) -> [UInt8]?? {
+  mutating func value(of key: MetadataKey, readAs type: ValueType) -> [UInt8]?? {
     let known = knownValue(of: key)
     if case let bytes?? = known { readValues.note(bytes, at: key, readAs: type) }
     return known
@@ -92,7 +92,7 @@ extension TransactionDraft {
   }
 
   func keysWithAdditions(in range: MetadataRange) -> [[UInt8]] {
-    additions.entries.filter { !$0.value.isEmpty && range.contains($0.key) }.map(\.key.bytes)
+    additions.elements(in: range).map(\.key.bytes)
   }
 
   /// Nil if the range must be counted.
@@ -150,7 +150,7 @@ extension TransactionDraft {
   private mutating func note(
     _ entry: MetadataEntry?, at key: MetadataKey, checkedBy condition: StateCondition
   ) throws(ClusterError) {
-    fetched.set(key, to: entry?.value)
+    fetched.updateValue(entry?.value, forKey: key)
     try makeRoom(for: key.bytes.count)
     if reads.conditions.isEmpty { reads.conditions.reserveCapacity(4) }
     reads.conditions.append(condition)
@@ -305,15 +305,13 @@ extension TransactionDraft {
     guard let value = knownValue(of: key) else {
       var waiting = takeAdditions(to: key)
       waiting.append(addition)
-      return additions.set(key, to: waiting)
+      return additions[key] = waiting
     }
     writes.set(key, to: try addition.sum(to: value).json)
   }
 
   private mutating func takeAdditions(to key: MetadataKey) -> [Addition] {
-    guard let waiting = additions.value(of: key) else { return [] }
-    additions.set(key, to: [])
-    return waiting
+    additions.isEmpty ? [] : additions.removeValue(forKey: key) ?? []
   }
 
   private mutating func noteDeletion(of range: MetadataRange) throws(ClusterError) {
@@ -349,7 +347,7 @@ extension TransactionDraft {
   /// Claims on all that the attempt has read. The next attempt holds them while its closure runs.
   var readClaims: Turn.Claims {
     Turn.Claims(
-      keys: fetched.entries.map(\.key), ranges: readRanges, hasCatalog: !reads.steps.isEmpty,
+      keys: fetched.elements.map(\.key), ranges: readRanges, hasCatalog: !reads.steps.isEmpty,
       writes: writes)
   }
 
@@ -357,8 +355,8 @@ extension TransactionDraft {
   /// the later commit would fail, so it waits for the earlier one and checks its reads again.
   var updateClaims: Turn.Claims {
     var keys: [MetadataKey] = []
-    keys.reserveCapacity(fetched.entries.count)
-    for (key, _) in fetched.entries where writes.names(key) { keys.append(key) }
+    keys.reserveCapacity(fetched.count)
+    for (key, _) in fetched.elements where writes.names(key) { keys.append(key) }
     return Turn.Claims(
       keys: keys, ranges: readRanges, hasCatalog: !reads.steps.allSatisfy(\.isCondition),
       writes: writes

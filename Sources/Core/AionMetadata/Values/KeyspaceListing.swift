@@ -8,7 +8,7 @@ import AionPlane
 /// that the commit checks the entries.
 struct KeyspaceListing<Entry: Sendable>: AsyncSequence, AsyncIteratorProtocol, Sendable {
   private let listing: RangeListing<Entry>
-  private let type: any (Decodable & Sendable).Type
+  private let type: ValueType
   private let prefix: Result<MetadataKey, ClusterError>
   private let plane: any CommandProposer
   private var hasBegun = false

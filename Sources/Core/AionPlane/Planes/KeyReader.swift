@@ -38,17 +38,17 @@ public struct _KeyAccess: Sendable {
 /// erase no field which that type does not know.
 package protocol KeySource: Sendable {
   nonisolated(nonsending) func value(
-    of key: MetadataKey, readAs type: any Decodable.Type
+    of key: MetadataKey, readAs type: ValueType
   ) async throws(ClusterError) -> [UInt8]?
 
   /// One for each key, all of one state.
   nonisolated(nonsending) func values(
-    of keys: [[UInt8]], in database: DatabaseID, readAs type: any Decodable.Type
+    of keys: [[UInt8]], in database: DatabaseID, readAs type: ValueType
   ) async throws(ClusterError) -> [[UInt8]?]
 
   /// - Parameter type: Nil if the listing has only keys.
   nonisolated(nonsending) func collect<Element: Sendable>(
-    _ listing: RangeListing<Element>, readAs type: (any Decodable.Type)?
+    _ listing: RangeListing<Element>, readAs type: ValueType?
   ) async throws(ClusterError) -> [Element]
 
   nonisolated(nonsending) func count(in range: MetadataRange) async throws(ClusterError) -> Int
@@ -58,3 +58,6 @@ extension CommandProposer {
   /// Not for use outside this package.
   public var _keys: _KeyAccess { _KeyAccess(.plane(self)) }
 }
+
+/// The type through which a caller reads a value.
+package typealias ValueType = any (Decodable & Sendable).Type

@@ -24,7 +24,7 @@ package struct ListingChanges: Sendable {
   private(set) var through: LogIndex
   /// They come after the deletions of `deletedRanges`.
   package private(set) var edits = OrderedTree<MetadataKey, LastEdit>()
-  private var deletedRanges: Set<MetadataRange> = []
+  private var deletedRanges = DisjointRanges()
 
   init(under prefix: MetadataKey, after index: LogIndex) {
     self.prefix = prefix
@@ -35,7 +35,7 @@ package struct ListingChanges: Sendable {
   package func leavesAlone(_ key: [UInt8]) -> Bool {
     guard !edits.isEmpty || !deletedRanges.isEmpty else { return true }
     let key = stored(key)
-    return edits[key] == nil && !deletedRanges.contains { $0.contains(key) }
+    return edits[key] == nil && !deletedRanges.contains(key)
   }
 
   /// - Throws: `compacted` after a drop or an undrop, whose keys the change does not name.
@@ -90,7 +90,7 @@ package struct ListingChanges: Sendable {
   }
 
   func apply(to entries: inout MetadataFollower.Entries) {
-    for range in deletedRanges { entries.removeAll(in: range) }
+    for range in deletedRanges.all { entries.removeAll(in: range) }
     for (key, edit) in edits.elements {
       entries.set(key.bytes, in: key.database, to: edit.value, at: edit.index)
     }
@@ -102,13 +102,5 @@ package struct ListingChanges: Sendable {
 
   private func stored(_ key: [UInt8]) -> MetadataKey {
     MetadataKey(database: prefix.database, bytes: key)
-  }
-}
-
-extension BTree where Leaf.Key == MetadataKey {
-  fileprivate mutating func removeAll(in range: MetadataRange) {
-    let run = elements(in: range)
-    guard let first = run.first?.key, let last = run.last?.key else { return }
-    removeAll(in: first...last) { _ in }
   }
 }

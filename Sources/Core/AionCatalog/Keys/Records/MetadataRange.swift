@@ -45,6 +45,7 @@ package struct MetadataRange: Hashable, Sendable {
   }
 
   package var isEmpty: Bool { start == end }
+  var firstKey: MetadataKey { MetadataKey(database: database, bytes: start) }
 
   package func contains(_ key: MetadataKey) -> Bool {
     key.database == database && !key.bytes.precedes(start) && end.map(key.bytes.precedes) ?? true
@@ -115,9 +116,21 @@ extension [UInt8] {
 extension BTree where Leaf.Key == MetadataKey {
   /// It takes two searches, however many elements there are.
   package func elements(in range: MetadataRange) -> Elements {
-    let first = rank(of: MetadataKey(database: range.database, bytes: range.start))
+    guard !isEmpty else { return elements }
+    let first = rank(of: range.firstKey)
     let end = range.end ?? [UInt8](repeating: .max, count: Limits.metadataKeyLength.bytes + 1)
     let last = rank(of: MetadataKey(database: range.database, bytes: end))
     return Elements(tree: self, ranks: first..<max(first, last))
+  }
+
+  package mutating func removeAll(in range: MetadataRange) {
+    guard case let (first?, last?) = ends(of: range) else { return }
+    removeAll(in: first...last) { _ in }
+  }
+
+  /// A function of its own, so that no copy of the tree is left when the caller changes it.
+  private func ends(of range: MetadataRange) -> (MetadataKey?, MetadataKey?) {
+    let run = elements(in: range)
+    return (run.first?.key, run.last?.key)
   }
 }
