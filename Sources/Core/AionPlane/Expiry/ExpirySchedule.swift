@@ -36,19 +36,13 @@ package struct ExpirySchedule: Sendable {
     }
   }
 
-  private struct Due: Comparable, Sendable {
-    var time: Duration
-    let key: MetadataKey
-    let since: LogIndex
-
-    static func < (left: Due, right: Due) -> Bool { left.time < right.time }
-  }
+  private typealias Due = DueQueue.Due
 
   /// The index of this leader's first entry.
   package let termStart: LogIndex
   private var seen = ExpiryTree()
   /// It also has keys that were written since. Those are left out when they come up.
-  private var upcoming = MinimumHeap<Due>()
+  private var upcoming = DueQueue()
   /// The due keys, until a state shows that they are deleted or written. So a deletion that fails
   /// is tried again, and the keys of a dropped database go if it comes back.
   private var overdue = OrderedTree<MetadataKey, Due>()
@@ -82,13 +76,12 @@ package struct ExpirySchedule: Sendable {
       if let new { add(new.record, at: now, applied: applied, offset: offset) }
     }
     seen = state.expiries
-    while upcoming.elements.first.map({ $0.time <= now }) == true, let due = upcoming.removeFirst()
-    {
+    while let due = upcoming.removeFirst(dueBy: now) {
       if record(of: due) != nil { overdue[due.key] = due }
     }
-    // A key with a long TTL that is written again and again would fill the heap.
+    // A key with a long TTL that is written again and again would fill the queue.
     guard upcoming.count > 2 * seen.count + 1_024 else { return }
-    upcoming = MinimumHeap(upcoming.elements.filter { record(of: $0) != nil })
+    upcoming = upcoming.filter { record(of: $0) != nil }
   }
 
   /// - Parameter ranges: Nil for all keys, also those that are renewed.
@@ -146,8 +139,7 @@ package struct ExpirySchedule: Sendable {
   }
 
   private mutating func convertAgain(by offset: Duration?) {
-    upcoming = MinimumHeap(
-      upcoming.elements.filter { record(of: $0).map(goesByWallClock) == false })
+    upcoming = upcoming.filter { record(of: $0).map(goesByWallClock) == false }
     for (key, stored) in seen.elements where goesByWallClock(stored.record) {
       if !overdue.contains(key) { convert(stored.record, by: offset) }
     }

@@ -118,13 +118,7 @@ extension KeyLeaf {
       outside.replaceSubrange(places, with: value.map { [Self.outside($0)] } ?? [])
       if outside.allSatisfy(\.isEmpty) { outside = [] }
     }
-    let new = value.map(Self.packed)
-    if let new, places.count == 1,
-      records.overwrite(at: places.lowerBound, with: new.head, value: new.value)
-    {
-      return
-    }
-    records = records.replacing(places, with: new)
+    records.replace(places, with: value.map(Self.packed))
   }
 
   private var allOutside: [[UInt8]] {
@@ -139,9 +133,7 @@ extension KeyLeaf {
     isLarge(stored) ? stored.record.entry.value : []
   }
 
-  private static func packed(
-    _ stored: Value
-  ) -> (head: PackedRecords.Head, key: [UInt8], value: [UInt8]) {
+  private static func packed(_ stored: Value) -> PackedRecords.Unpacked {
     let entry = stored.record.entry
     let head = PackedRecords.Head(
       hash: stored.hash, index: entry.index, database: entry.database, length: stored.record.length)

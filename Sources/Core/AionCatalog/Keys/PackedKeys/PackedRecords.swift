@@ -9,6 +9,8 @@ import AionWire
 /// the state keeps the old one.
 struct PackedRecords: Sendable {
   typealias Bytes = UnsafeRawBufferPointer
+  /// The head, the key, and the value that the record keeps inside.
+  typealias Unpacked = (head: Head, key: [UInt8], value: [UInt8])
 
   /// A record whose bytes are borrowed. Its key is `prefix` and then `suffix`.
   struct Record {
@@ -97,6 +99,12 @@ struct PackedRecords: Sendable {
     }
   }
 
+  /// Lends the value that a record keeps inside.
+  @inline(__always)
+  func withValue<Result>(at place: Int, _ body: (Bytes) -> Result) -> Result {
+    reading { body($0[place].value) }
+  }
+
   /// The number of keys below this one, and whether the next key is this one.
   func search(_ key: MetadataKey) -> (place: Int, isFound: Bool) {
     guard !bytes.isEmpty else { return (0, false) }
@@ -115,8 +123,7 @@ struct PackedRecords: Sendable {
 // MARK: - Making buffers
 
 extension PackedRecords {
-  /// - Parameter entry: The head, the key, and the value that the record keeps inside.
-  init(count: Int, _ entry: (Int) -> (head: Head, key: [UInt8], value: [UInt8])) {
+  init(count: Int, _ entry: (Int) -> Unpacked) {
     guard count > 0 else {
       self.init()
       return
@@ -180,21 +187,23 @@ extension PackedRecords {
     }
   }
 
-  /// Gives a key a new value of the length of its old one, within the buffer.
+  /// Removes the records at `places`, and puts a new one there if one is given. A value of the
+  /// length of the old one is written within the buffer.
   ///
-  /// - Returns: False for another length. Nothing is changed then.
-  mutating func overwrite(at place: Int, with head: Head, value: [UInt8]) -> Bool {
-    guard reading({ $0[place].value.count }) == value.count else { return false }
-    bytes.withUnsafeMutableBytes { buffer in
-      value.withUnsafeBytes { Writer.overwrite(at: place, in: buffer, with: head, value: $0) }
+  /// - Parameter new: If it replaces a record, it has the key of that.
+  mutating func replace(_ places: Range<Int>, with new: Unpacked?) {
+    let place = places.lowerBound
+    guard let new, places.count == 1, withValue(at: place, \.count) == new.value.count else {
+      return self = replacing(places, with: new)
     }
-    return true
+    bytes.withUnsafeMutableBytes { buffer in
+      new.value.withUnsafeBytes {
+        Writer.overwrite(at: place, in: buffer, with: new.head, value: $0)
+      }
+    }
   }
 
-  /// The same records without those at `places`, and with a new one there if one is given.
-  func replacing(
-    _ places: Range<Int>, with new: (head: Head, key: [UInt8], value: [UInt8])?
-  ) -> Self {
+  private func replacing(_ places: Range<Int>, with new: Unpacked?) -> Self {
     let count = count
     guard places.count < count else {
       return new.map { new in Self(count: 1) { _ in new } } ?? Self()

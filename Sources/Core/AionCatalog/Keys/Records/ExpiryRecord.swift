@@ -15,30 +15,6 @@ package struct ExpiryRecord: StateRecord {
   package var since: LogIndex
 }
 
-/// Each subtree knows its earliest deadline, so a read finds an overdue key without a scan.
-package typealias ExpiryTree = BTree<SummarizedLeaf<MetadataKey, EarliestDeadline>>
-
-package struct EarliestDeadline: TreeSummary {
-  package typealias Value = Digested<ExpiryRecord>
-
-  /// Nil if no key has a deadline.
-  package private(set) var time: WallTime?
-
-  package init() {}
-
-  package mutating func add(_ value: borrowing Digested<ExpiryRecord>) {
-    lower(to: value.record.expiry.deadline)
-  }
-
-  package mutating func merge(_ other: Self) { lower(to: other.time) }
-
-  private mutating func lower(to other: WallTime?) {
-    if let other, other < time ?? .last { time = other }
-  }
-
-  func isReached(at now: WallTime) -> Bool { time.map { $0 <= now } == true }
-}
-
 extension ExpiryRecord: UnwatchedRecord {
   package static let kind = RecordKind(
     name: "expiry", plural: "expiries", field: 26, level: .expiresKeys, moves: nil,
@@ -58,6 +34,8 @@ extension ExpiryRecord: UnwatchedRecord {
       key: try MetadataKey(message), expiry: try KeyExpiry(message.required(3)),
       since: LogIndex(try message.number(4)))
     guard (try? expiry.checkForLog()) != nil else { throw reader.missing(3) }
+    // No command stores a longer key, and a leaf could not hold every one.
+    guard key.bytes.count <= Limits.metadataKeyLength.bytes else { throw reader.missing(2) }
   }
 
   package var title: String { "expiry of \(key.words)" }
@@ -132,7 +110,7 @@ extension ClusterSnapshot {
 
 extension ExpiryTree {
   @inline(__always)
-  func expiry(of key: MetadataKey) -> KeyExpiry? { isEmpty ? nil : read(key) { $0.record.expiry } }
+  func expiry(of key: MetadataKey) -> KeyExpiry? { isEmpty ? nil : find(key) { $0.expiry(at: $1) } }
 }
 
 extension ClusterState {

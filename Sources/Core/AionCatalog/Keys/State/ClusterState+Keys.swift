@@ -35,7 +35,7 @@ extension ClusterState {
     }
     let removed = snapshot.expiries.extract(ranks: ranks)
     var digest = snapshot.recordDigest
-    removed.elements.forEachValue { digest.subtract($0.hash) }
+    removed.elements.forEachLeaf { leaf, _ in digest.subtract(leaf.records.totals.digest) }
     snapshot.recordDigest = digest
     releaseElsewhere(removed)
   }

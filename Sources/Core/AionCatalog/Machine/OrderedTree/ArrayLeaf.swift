@@ -1,19 +1,14 @@
-/// A sorted map whose leaves are arrays. Only the keys of the metadata have another kind of leaf.
+/// A sorted map whose leaves are arrays. Only the keys and their expiries have other kinds of leaves.
 @usableFromInline
 package typealias OrderedTree<Key: Comparable & Sendable, Value: Sendable> = BTree<
   ArrayLeaf<Key, Value>
 >
 
-@usableFromInline
-package typealias ArrayLeaf<Key: Comparable & Sendable, Value: Sendable> = SummarizedLeaf<
-  Key, NoSummary<Value>
->
-
 /// A leaf that keeps its elements as they are, in an array.
 @usableFromInline
-package struct SummarizedLeaf<Key: Comparable & Sendable, Summary: TreeSummary>: TreeLeaf {
+package struct ArrayLeaf<Key: Comparable & Sendable, Value: Sendable>: TreeLeaf {
   @usableFromInline
-  package typealias Value = Summary.Value
+  package typealias Summary = NoSummary<Value>
 
   @usableFromInline var entries: [TreeEntry<Key, Value>]
 
@@ -28,13 +23,6 @@ package struct SummarizedLeaf<Key: Comparable & Sendable, Summary: TreeSummary>:
 
   @inlinable
   package var count: Int { entries.count }
-
-  @inlinable
-  package var summary: Summary {
-    var summary = Summary()
-    for place in entries.indices { summary.add(entries[place].value) }
-    return summary
-  }
 
   @inlinable @inline(__always)
   package func search(_ key: Key) -> (place: Int, isFound: Bool) {

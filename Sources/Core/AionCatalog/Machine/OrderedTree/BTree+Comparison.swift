@@ -22,6 +22,7 @@ extension BTree {
       case (_?, nil): old.open()
       case (nil, _?): new.open()
       case (nil, nil):
+        if Frontier.skipSameElements(&old, &new) { continue }
         guard let (key, left, right) = Frontier.next(&old, &new) else { return }
         body(key, left, right)
       }
@@ -79,9 +80,22 @@ extension BTree {
       }
     }
 
-    private mutating func removeFirst() {
-      places.removeFirst()
+    private mutating func removeFirst(_ count: Int = 1) {
+      places.removeFirst(count)
       first = places.first.map(leaf.element)
+    }
+
+    /// - Returns: Whether there were any.
+    static func skipSameElements(_ old: inout Frontier, _ new: inout Frontier) -> Bool {
+      var count = 0
+      for (left, right) in zip(old.places, new.places) {
+        guard old.leaf.hasSameElement(at: left, as: new.leaf, at: right) else { break }
+        count += 1
+      }
+      guard count > 0 else { return false }
+      old.removeFirst(count)
+      new.removeFirst(count)
+      return true
     }
 
     /// Removes the entry with the lower key, or both entries if their keys are equal; nil at the

@@ -20,7 +20,7 @@
 /// up to 192 bytes (`PackedRecords`). A read copies its entry out of that buffer. Opening a store
 /// packs the leaves straight from the bytes of the snapshot, on several threads (`KeyChunk`). Such
 /// a leaf also has the sum of its hashes, so that the deletion of a prefix reads one cache line of
-/// each leaf.
+/// each leaf. The expiries of keys are packed in the same way.
 ///
 /// Rejected alternatives: `Dictionary` copies everything while a snapshot is held. `TreeDictionary`
 /// has no stable order, and needs sorted arrays beside it. The sorted collections of

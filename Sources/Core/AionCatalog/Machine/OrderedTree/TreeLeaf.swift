@@ -40,6 +40,14 @@ package protocol TreeLeaf: Sendable {
 
   /// Whether both are the same leaf in memory. If so, they are equal as long as both are held.
   func isStored(with other: Self) -> Bool
+  /// Lets a comparison of trees skip elements that are expensive to read. It may answer false for
+  /// equal ones, and by default always does.
+  func hasSameElement(at place: Int, as other: Self, at otherPlace: Int) -> Bool
+}
+
+extension TreeLeaf {
+  @inlinable
+  package func hasSameElement(at _: Int, as _: Self, at _: Int) -> Bool { false }
 }
 
 /// What each subtree knows about its values, such as their minimum. A search can then skip the

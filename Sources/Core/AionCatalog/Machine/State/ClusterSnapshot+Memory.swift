@@ -8,7 +8,8 @@ extension ClusterSnapshot {
   /// So a million writes to one key cost one leaf and one old value. The time follows the result.
   package func extraMemory(of earlier: ClusterSnapshot) -> ByteCount {
     var bytes = earlier.metadataRecords.memory(beside: metadataRecords)
-    for kind in Self.recordKinds where kind != MetadataRecord.self {
+    earlier.expiries.forEachLeaf(missingIn: expiries) { bytes += $0.records.size }
+    for kind in Self.recordKinds where kind != MetadataRecord.self && kind != ExpiryRecord.self {
       bytes += kind.memory(in: earlier, beside: self)
     }
     bytes += earlier.shardPlaces.memory(beside: shardPlaces)
