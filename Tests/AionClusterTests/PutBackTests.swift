@@ -116,7 +116,7 @@ struct PutBackTests {
     var configuration = DurableConfiguration.small
     configuration.isMoved = true
     try await copy.open(configuration).close()
-    #expect(try await write(to: copy).rawValue == copied.applied.rawValue + 3)
+    #expect(try await write(to: copy).rawValue == copied.applied.rawValue + 2)
   }
 
   @Test("A repair does not hide that it is a copy")

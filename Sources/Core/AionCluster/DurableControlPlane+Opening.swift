@@ -73,6 +73,7 @@ extension MemberSetup {
         try DataDirectory.identity(of: directory, for: configuration.nodeID)
       })
     options.hasPeers = false
+    options.electsAtFirstWrite = true
     // Without a group there are no ticks. The check of the files takes their place, once a second.
     options.markRenewal = 60
   }

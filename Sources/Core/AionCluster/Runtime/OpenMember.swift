@@ -51,6 +51,8 @@ struct MemberSetup: Sendable {
     simulated = disk
     // Writes that share a sync here may not share one on a real disk.
     options.batchSize = .zero
+    // A fault that is meant for the first write must not hit the entry of an election.
+    options.electsAtFirstWrite = false
     // Mebibytes of zeros would only make each run slower.
     options.log.growth = .kibibytes(4)
     options.log.preallocation = min(storage.preallocation, .kibibytes(4))

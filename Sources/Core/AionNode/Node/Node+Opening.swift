@@ -154,6 +154,10 @@ extension Node {
     replayedChanges = []
     effects.contacts = group.contacts
     if raft.membership.voters.count > 1 { raft.campaignSoon() }
+    if options.electsAtFirstWrite, log.spare.statedIndex == log.last.index {
+      advance(effects: &effects)
+      guard applied < log.last.index else { return }
+    }
     campaignIfAlone()
     advance(effects: &effects)
   }

@@ -38,6 +38,9 @@ package struct NodeOptions: Hashable, Sendable {
   package var hasPeers = true
   /// Whether the copy of a lone member's directory writes nothing until its owner calls `skip`.
   package var skipsAsCopy = false
+  /// Whether a lone member whose spare snapshot is up to date puts off its election until the first
+  /// write. An election appends an entry, after which `close` would have to renew that snapshot.
+  package var electsAtFirstWrite = false
   /// Ticks after which a member that writes renews the mark of its directory. A copy is noticed if
   /// it is older than the newest mark.
   package var markRenewal = 600

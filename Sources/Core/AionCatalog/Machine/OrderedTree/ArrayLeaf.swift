@@ -1,4 +1,4 @@
-/// A sorted map whose leaves are arrays. Only the keys and their expiries have other kinds of leaves.
+/// A sorted map whose leaves are arrays. Only keys and expiries have other kinds of leaves.
 @usableFromInline
 package typealias OrderedTree<Key: Comparable & Sendable, Value: Sendable> = BTree<
   ArrayLeaf<Key, Value>
