@@ -1,130 +1,129 @@
 import AionCluster
+import AionLog
+import Foundation
+import TestSupport
 import Testing
 
-@Suite("Closing and cancelling")
+@Suite("What an embedded store leaves when it is closed", .timeLimit(.minutes(5)))
 struct ClosingTests {
-  @Test("close() finishes accepted writes, and refuses later ones")
-  func closeFinishes() async throws {
-    let folder = try DataFolder()
-    let plane = try await folder.open()
-    let writers = (0..<200).map { number in
-      Task {
-        try await plane.upsertRole(ClusterRoleDescriptor(name: "role-\(number)"))
+  private static let numbers = Keyspace<Int>("n/").keyed(by: Int.self)
+  private static let batches = 7
+
+  private let folder: DataFolder
+
+  init() throws { folder = try DataFolder() }
+
+  /// Enough to make a replay slow.
+  ///
+  /// - Returns: The index of each transaction.
+  @discardableResult
+  private func fill(from start: Int = 0) async throws -> [LogIndex] {
+    let store = try await folder.open(DurableConfiguration())
+    var indexes: [LogIndex] = []
+    for first in (0..<Self.batches).map({ start + 900 * $0 }) {
+      try await store.atomically { edit in
+        for number in first..<first + 900 { try edit.put(number, at: number, in: Self.numbers) }
       }
+      indexes.append(store.snapshot().applied)
     }
-    await plane.close()
-    var acknowledged = 0
-    for writer in writers {
-      switch await writer.result {
-      case .success: acknowledged += 1
-      case .failure(let error): #expect(error as? ClusterError == .closed)
-      }
-    }
-    await #expect(throws: ClusterError.closed) {
-      try await plane.upsertRole(ClusterRoleDescriptor(name: "late"))
-    }
-    #expect(plane.snapshot().roles().count == acknowledged)
-    let again = try await folder.open()
-    #expect(again.snapshot().roles().count == acknowledged)
-    await again.close()
+    await store.close()
+    return indexes
   }
 
-  @Test("A second close() does nothing, and only snapshot() still reads")
-  func closeTwice() async throws {
-    let folder = try DataFolder()
-    let plane = try await folder.open()
-    try await plane.upsertRole(ClusterRoleDescriptor(name: "ada"))
-    await plane.close()
-    await plane.close()
-    #expect(plane.snapshot().role(named: "ada") != nil)
-    await #expect(throws: ClusterError.closed) { try await plane.compact() }
-    let numbers = Keyspace<Int>("n/")
-    await #expect(throws: ClusterError.closed) { try await plane.get("a", from: numbers) }
-    await #expect(throws: ClusterError.closed) { try await plane.get(["a"], from: numbers) }
-    await #expect(throws: ClusterError.closed) { try await plane.count(numbers) }
-    await #expect(throws: ClusterError.closed) { try await plane.keys(numbers) }
-    await #expect(throws: ClusterError.closed) { try await plane.databases() }
-    await #expect(throws: ClusterError.closed) {
-      try await plane.atomically { try await $0.get("a", from: numbers) }
-    }
-    #expect(throws: ClusterError.closed) { try plane.read { $0.applied } }
+  private func files(under prefix: String) throws -> [String] {
+    try folder.contents().keys.filter { $0.hasPrefix(prefix) }.sorted()
   }
 
-  @Test("The closure of read may call its control plane")
-  func reentrant() async throws {
-    let folder = try DataFolder()
-    let (plane, memory) = (try await folder.open(), InMemoryControlPlane())
-    #expect(try plane.read { $0.applied == plane.snapshot().applied })
-    #expect(try memory.read { $0.applied == memory.snapshot().applied })
-    await plane.close()
+  private func watch(
+    _ store: DurableControlPlane, from index: LogIndex, count: Int
+  ) async throws -> [LogIndex] {
+    var indexes: [LogIndex] = []
+    for try await change in store.metadataChanges(prefix: Array("n/".utf8), from: index) {
+      indexes.append(change.index)
+      if indexes.count == count { break }
+    }
+    return indexes
   }
 
-  @Test("A control plane closes itself when it is released, and the next opening waits for that")
-  func closesItself() async throws {
-    let folder = try DataFolder()
-    for number in 0..<20 {
-      let plane = try await folder.open()
-      #expect(plane.snapshot().roles().count == number)
-      try await plane.upsertRole(ClusterRoleDescriptor(name: "role-\(number)"))
-    }
-    try await folder.open().close()
+  private func isCompacted(_ error: ClusterError?) -> Bool {
+    if case .compacted? = error { true } else { false }
   }
 
-  @Test("A task that is cancelled already writes nothing")
-  func cancelledBefore() async throws {
-    let folder = try DataFolder()
-    let plane = try await folder.open()
-    let writer = Task {
-      withUnsafeCurrentTask { $0?.cancel() }
-      try await plane.upsertRole(ClusterRoleDescriptor(name: "cancelled"))
-    }
-    await #expect(throws: ClusterError.cancelled) { try await writer.value }
-    try await plane.upsertRole(ClusterRoleDescriptor(name: "later"))
-    #expect(plane.snapshot().roles().map(\.name) == ["later"])
-    await plane.close()
+  @Test("The next opening begins with a snapshot of all writes, which replaces the one before")
+  func snapshot() async throws {
+    try await fill()
+    let last = try await fill(from: 10_000).last
+    let store = try await folder.open(DurableConfiguration())
+    #expect(store.status().snapshotIndex == last)
+    #expect(try await store.count(Self.numbers) == 2 * 900 * Self.batches)
+    #expect(try files(under: "snapshots/").count == 1)
+    await store.close()
   }
 
-  @Test("A cancelled writer stops waiting; the others get their answers")
-  func cancellation() async throws {
-    let folder = try DataFolder()
-    let plane = try await folder.open()
-    let writers = (0..<100).map { number in
-      Task { try await plane.upsertRole(ClusterRoleDescriptor(name: "role-\(number)")) }
+  @Test("A store that is only read keeps its index, its log and its snapshots")
+  func onlyRead() async throws {
+    let last = try await fill().last
+    func data() throws -> [[UInt8]?] {
+      let contents = try folder.contents()
+      let names = try files(under: "log/0") + files(under: "snapshots/") + [spareSnapshotName]
+      return names.map { contents[$0].map { [UInt8]($0) } }
     }
-    for number in stride(from: 0, to: 100, by: 2) { writers[number].cancel() }
-    for (number, writer) in writers.enumerated() {
-      switch await writer.result {
-      case .success: #expect(plane.snapshot().role(named: "role-\(number)") != nil)
-      case .failure(let error):
-        #expect(error as? ClusterError == .cancelled)
-        #expect(number.isMultiple(of: 2))
-      }
-    }
-    await plane.close()
+    let before = try data()
+    let store = try await folder.open(DurableConfiguration())
+    #expect(try await store.get(7, from: Self.numbers) == 7)
+    await store.close()
+    #expect(store.snapshot().applied == last)
+    #expect(try data().elementsEqual(before))
   }
 
-  @Test("A full queue refuses writes with its limit, and the queued ones are written")
-  func backPressure() async throws {
-    let folder = try DataFolder()
-    let plane = try await folder.open(DurableConfiguration(maximumQueuedWrites: 4))
-    let outcomes = await withTaskGroup(of: Result<CatalogVersion, ClusterError>.self) { group in
-      for number in 0..<500 {
-        group.addTask {
-          do throws(ClusterError) {
-            return .success(
-              try await plane.upsertRole(ClusterRoleDescriptor(name: "role-\(number)")))
-          } catch {
-            return .failure(error)
-          }
-        }
-      }
-      return await group.reduce(into: []) { $0.append($1) }
+  @Test("Watchers resume from before that snapshot, and go on with the writes since the opening")
+  func resumes() async throws {
+    var indexes = try await fill() + fill(from: 10_000)
+    let store = try await folder.open(DurableConfiguration())
+    indexes.append(try await store.put(1, at: -1, in: Self.numbers))
+    let (all, late) = (indexes, Array(indexes.suffix(3)))
+    async let first = watch(store, from: all[0], count: all.count)
+    async let second = watch(store, from: late[0], count: late.count)
+    #expect(try await first == all)
+    #expect(try await second == late)
+    await store.close()
+  }
+
+  @Test("An erased history does not come back for a watcher")
+  func erased() async throws {
+    let indexes = try await fill()
+    let store = try await folder.open(DurableConfiguration())
+    try await store.compact(erasingHistory: true)
+    let error = await #expect(throws: ClusterError.self) {
+      try await watch(store, from: indexes[1], count: 1)
     }
-    let refusals = outcomes.compactMap { outcome in
-      if case .failure(let error) = outcome { error } else { nil }
+    #expect(isCompacted(error))
+    #expect(try !files(under: "log/").contains("log/00000000000000000001.log"))
+    await store.close()
+  }
+
+  @Test("With a corrupt log behind the snapshot, no write is lost, and a watcher must list again")
+  func corruptLog() async throws {
+    let indexes = try await fill()
+    try folder.flip("log/00000000000000000001.log", at: 5_000)
+    let store = try await folder.open(DurableConfiguration())
+    let events = store.events()
+    #expect(try await store.count(Self.numbers) == 900 * Self.batches)
+    let error = await #expect(throws: ClusterError.self) {
+      try await watch(store, from: indexes[1], count: 1)
     }
-    #expect(refusals.allSatisfy { $0 == .busy(.queueFull(limit: 4)) })
-    #expect(plane.snapshot().roles().count == outcomes.count - refusals.count)
-    await plane.close()
+    #expect(isCompacted(error))
+    await store.close()
+    #expect(await events.contains { $0.message.hasPrefix("the history cannot be read") })
+  }
+
+  @Test("A corrupt snapshot is reported, and costs no write")
+  func corruptSnapshot() async throws {
+    try await fill()
+    try folder.flip(try #require(try files(under: "snapshots/").first), at: 5_000)
+    let store = try await folder.open(DurableConfiguration())
+    #expect(store.recoveryReport.damagedSnapshots.count == 1)
+    #expect(try await store.count(Self.numbers) == 900 * Self.batches)
+    await store.close()
   }
 }

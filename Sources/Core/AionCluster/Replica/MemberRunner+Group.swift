@@ -50,8 +50,7 @@ extension MemberRunner {
     case .remove(let replica, let waiter): remove(PendingRemoval(replica: replica, caller: waiter))
     case .leave: startLeaving()
     case .compact, .removeHistory, .filesReviewed, .snapshotEnded, .spareEnded, .segmentPrepared,
-      .checkFiles,
-      .skip, .useDirectory, .run:
+      .checkFiles, .replayHistory, .historyReplayed, .skip, .useDirectory, .run:
       break
     }
   }

@@ -82,6 +82,8 @@ final class BackgroundWorker: Sendable {
     run(isUrgent: false) { .filesReviewed(review.run()) }
   }
 
+  func start(_ replay: HistoryReplay) { run { .historyReplayed(replay.run()) } }
+
   /// Does nothing if the file has this record already. After a failure, the next call tries again.
   func record(_ reach: LogReach, in directory: MemberDirectory) {
     guard recordedReach.withLock({ $0 != reach }),

@@ -22,6 +22,10 @@ enum MemberRequest: Sendable {
   case checkFiles
   /// A watch has begun, so a copy must skip.
   case skip
+  /// A watcher needs the changes before the snapshot with which the store has opened.
+  case replayHistory(Waiter<Void>)
+  /// A background thread has rebuilt those changes, or failed to.
+  indirect case historyReplayed(HistoryReplay.Outcome)
   /// Read or write a small file, while the directory is still locked.
   case useDirectory(@Sendable (MemberDirectory) -> Void)
   /// Run a task until it is suspended again.

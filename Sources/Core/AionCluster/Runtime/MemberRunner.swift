@@ -65,6 +65,7 @@ struct MemberRunner: ~Copyable {
   var checkedRoom = Limits.metadataLength
   /// Whether an event has said that the metadata nearly fills its room, until it has shrunk.
   var hasWarnedOfUsage = false
+  var earlierChanges: EarlierChanges?
 
   init(
     member: consuming Member, in directory: MemberDirectory, effects: CatalogEffects,
@@ -204,6 +205,8 @@ struct MemberRunner: ~Copyable {
       renewSpare(onlyIfDue: true)
       carryOut()
     case .skip: skip()
+    case .replayHistory(let waiter): replayHistory(for: waiter)
+    case .historyReplayed(let history): endHistoryReplay(with: history)
     case .useDirectory(let body): body(directory)
     case .run(let job, let executor): executor.run(job)
     default: handleGroupRequest(request)
@@ -297,9 +300,11 @@ struct MemberRunner: ~Copyable {
     endCompaction(.failure(.closed))
     callers.answerAll(.outcomeUnknown)
     if isInGroup { failGroupCallers() }
+    endHistoryReplay(with: nil)
     background.finish()
     checkFilesAtClose()
     renewSpareAtClose()
+    leaveInterimSnapshot()
     member.close()
     measureDisk()
     board.post(member.status, versions: member.catalog.versions, disk: disk)

@@ -196,6 +196,7 @@ extension MemberRunner {
     } else if self.member.isSkipDue {
       feed.atNextWatch { [weak queue] in try? queue?.submit(.skip) }
     }
+    offerEarlierChanges(through: start, limit: setup.storage.keptChanges)
     postReport()
     opened(.success(replica))
     carryOut()

@@ -16,6 +16,8 @@ package struct ReplayCost: Sendable {
   private static var settingPerUnit: Int { 256 }
   /// The opening only reports the size of what it has replayed. This is the rate of batched keys.
   private static var replayedPerUnit: Int { 10 }
+  /// The bytes of a segment that are verified in that time, if no entry of them is applied.
+  private static var scannedPerUnit: Int { 64 }
 
   /// A replay of this share of the threshold takes less time than reading its bytes does.
   private static var cheapShare: Int { 16 }
@@ -55,6 +57,15 @@ package struct ReplayCost: Sendable {
   /// Whether the replay would take longer than loading the state does.
   package func isSnapshotDue(for state: ClusterSnapshot) -> Bool {
     units(until: state) >= max(threshold, state.recordCount)
+  }
+
+  /// Whether a snapshot at `close` would save the next opening a tenth of its time, and more than
+  /// a few milliseconds.
+  ///
+  /// - Parameter segment: The bytes of the log that the opening would read in any case.
+  package func isSnapshotDueAtClose(for state: ClusterSnapshot, segment: ByteCount) -> Bool {
+    units(until: state) + segment.bytes / Self.scannedPerUnit
+      >= max(Self.lowestThreshold / Self.cheapShare, state.recordCount / 10)
   }
 
   /// The log that a snapshot of this size is worth waiting for. With a fixed amount, a large state

@@ -8,7 +8,7 @@ package import AionModel
 package struct InterimSnapshot: Sendable {
   let index: LogIndex
   /// The newest ordinary snapshot; zero if there is none.
-  let base: LogIndex
+  package let base: LogIndex
   /// While the log begins with this segment, it still leads from `base` to `index`.
   let firstSegment: UInt64
   /// The encoded size of the commands between the two.

@@ -39,7 +39,7 @@ package struct SpareSnapshot<Directory: LogDirectory>: Sendable {
   package func remove() -> Bool { (try? store.directory.remove(spareSnapshotName)) != nil }
 
   /// Makes an ordinary snapshot of it, durably.
-  func copy(to snapshots: SnapshotStore<Directory>, at index: LogIndex) throws(FileError) {
+  package func copy(to snapshots: SnapshotStore<Directory>, at index: LogIndex) throws(FileError) {
     let name = SnapshotStore<Directory>.fileName(index)
     let temporary = name + Directory.temporaryExtension
     do throws(FileError) {

@@ -20,6 +20,15 @@ extension Node {
   /// The size of the newest snapshot file; zero if there is none.
   package var snapshotFileSize: ByteCount { log.snapshotSize }
 
+  /// The bytes of the newest segment. An opening reads them all, even behind a newer snapshot.
+  package var segmentSize: ByteCount { log.currentSize }
+
+  /// The entries from the snapshot at `base` to the newest one, if that is an interim snapshot.
+  package var interimEntries: (base: LogIndex, reading: LogReading<Directory>)? {
+    guard let base = log.interimSnapshot?.base else { return nil }
+    return (base, log.reading(after: base, through: raft.snapshot.position))
+  }
+
   /// About as much as only a new snapshot can free.
   package var compactableSize: ByteCount {
     max(max(sizeBeforeInterim, sizeBeforeAttempt) + sizeSinceSnapshot, log.currentSize)

@@ -25,6 +25,7 @@ package final class ChangeFeed: Sendable {
     var oldestPinRead: LogIndex?
     var lastTicket: UInt64 = 0
     var atNextWatch: (@Sendable () -> Void)?
+    var earlier: EarlierOffer?
   }
 
   let state: Mutex<State>
@@ -69,6 +70,7 @@ package final class ChangeFeed: Sendable {
         watcher.miss(from: state.through.next)
       }
       state.history = ChangeHistory(after: index, limit: limit, size: size)
+      state.earlier = nil
       state.through = index
       state.dropPins { _ in true }
     }
@@ -78,6 +80,7 @@ package final class ChangeFeed: Sendable {
   package func drop(through index: LogIndex) {
     state.withLock { state in
       state.history.drop(through: index)
+      state.earlier = nil
       state.dropOutdatedPins()
     }
   }

@@ -88,6 +88,8 @@ package final class ChangeWatch: PageReader {
         if wasLong { try await turn?(buffered.size) }
         return buffered.page
       }
+      let rebuild = feed.state.withLock { $0.rebuild(toRead: watcher.missedFrom ?? watcher.start) }
+      try await rebuild?()
       let page = try await readHistory(after: turn)
       if !page.isEmpty { return page }
     }

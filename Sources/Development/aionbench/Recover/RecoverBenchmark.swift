@@ -35,14 +35,15 @@ struct RecoverBenchmark: AsyncParsableCommand {
   private func measure() async throws -> KeyValuePairs<String, Sample> {
     let folder = try WorkFolder(at: directory + "/recover", of: "aionbench")
     defer { folder.remove() }
-    let path = folder.path + "/plane"
-    try await RecoverWorkload.fill(path, shards: shards, entries: entries, note: note)
     let clock = ContinuousClock()
     var opening = Sample(name: "open, seconds")
     var saving = Sample(name: "backup, seconds")
     var closing = Sample(name: "close, seconds")
     for round in 1...rounds {
       note("round \(round) of \(rounds)")
+      // The close of the round before has left a snapshot.
+      let path = folder.path + "/plane-\(round)"
+      try await RecoverWorkload.fill(path, shards: shards, entries: entries, note: note)
       let start = clock.now
       let plane = try await DurableControlPlane.open(
         at: path, configuration: RecoverWorkload.configuration)

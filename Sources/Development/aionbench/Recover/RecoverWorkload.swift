@@ -37,6 +37,9 @@ enum RecoverWorkload {
     _ path: String, shards: Int, entries: Int, note: (String) -> Void = { _ in }
   ) async throws {
     note("writing \(shards) shards")
+    var configuration = configuration
+    // Without a spare snapshot, `close` leaves the entries to be replayed, as a crash does.
+    configuration.spareLimit = .zero
     let plane = try await DurableControlPlane.open(at: path, configuration: configuration)
     try await add(shards, to: plane)
     note("writing the snapshot")

@@ -92,6 +92,32 @@ package struct ChangeHistory: Sendable {
     count += 1
   }
 
+  /// Puts older changes before these, as far as the limits allow.
+  ///
+  /// - Precondition: No change is missing between the two.
+  package mutating func prepend(_ earlier: consuming ChangeHistory) {
+    for place in 0..<count {
+      var own = slots[slot(at: place)]
+      guard
+        earlier.makeRoom(
+          at: own.index, commands: own.commandCount, size: own.encodedSize, own.summary.size)
+      else { continue }
+      let length = own.encodedSize.bytes
+      switch own.content {
+      case .none, .decoded: break
+      case .done(let offset, let version, let epoch):
+        let moved = earlier.batches.append(batches[offset..<offset + length])
+        own.content = .done(offset: moved, version, epoch)
+      case .encoded(let offset, let outcome):
+        let moved = earlier.batches.append(batches[offset..<offset + length])
+        own.content = .encoded(offset: moved, outcome)
+      }
+      earlier.slots[earlier.slot(at: earlier.count)] = own
+      earlier.count += 1
+    }
+    self = earlier
+  }
+
   /// Drops the changes up to `index`.
   package mutating func drop(through index: LogIndex) {
     while count > 0, slots[head].index <= index { dropOldest() }
