@@ -71,6 +71,7 @@ struct Aiond: AsyncParsableCommand {
   }
 
   func run() async throws {
+    Allocator.returnFreeMemoryWhileIdle()
     let hangups = await UnixSignalsSequence(trapping: .sighup)
     let configuration = try options.configuration()
     if options.printConfig {

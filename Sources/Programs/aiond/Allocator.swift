@@ -12,6 +12,15 @@
 /// Rejected alternatives: A process cannot enlarge glibc's thread caches for itself. mimalloc and
 /// huge pages are no better.
 enum Allocator {
+  /// By default jemalloc returns free memory to the system only while the thread that has freed it
+  /// goes on allocating. The threads of an opening or a snapshot do not.
+  static func returnFreeMemoryWhileIdle() {
+    #if canImport(CJemalloc)
+      var isOn = true
+      _ = mallctl("background_thread", nil, nil, &isOn, MemoryLayout<Bool>.size)
+    #endif
+  }
+
   /// A description for people. This reference also keeps the library linked, so that it replaces
   /// `malloc`.
   static var description: String {

@@ -32,3 +32,11 @@ static inline void aion_begin_writeback(int descriptor, int64_t length) {
 extern int aion_call_prctl(int, ...) __asm__("prctl");
 
 static inline void aion_adopt_orphans(void) { aion_call_prctl(36, 1UL); }  // PR_SET_CHILD_SUBREAPER
+
+// Only glibc keeps the free pages in the middle of its heap.
+#ifdef __GLIBC__
+extern int aion_call_malloc_trim(unsigned long) __asm__("malloc_trim");
+static inline void aion_trim_heap(void) { aion_call_malloc_trim(0); }
+#else
+static inline void aion_trim_heap(void) {}
+#endif

@@ -1,3 +1,4 @@
+import AionFiles
 import AionLog
 import AionNode
 import AionPlane
@@ -82,7 +83,14 @@ final class BackgroundWorker: Sendable {
     run(isUrgent: false) { .filesReviewed(review.run()) }
   }
 
-  func start(_ replay: HistoryReplay) { run { .historyReplayed(replay.run()) } }
+  func start(_ replay: HistoryReplay) { run { .historyReplayed(Result(catching: replay.run)) } }
+
+  func returnMemory() {
+    run {
+      returnFreeMemory()
+      return nil
+    }
+  }
 
   /// Does nothing if the file has this record already. After a failure, the next call tries again.
   func record(_ reach: LogReach, in directory: MemberDirectory) {

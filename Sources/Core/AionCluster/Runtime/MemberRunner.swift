@@ -66,6 +66,7 @@ struct MemberRunner: ~Copyable {
   /// Whether an event has said that the metadata nearly fills its room, until it has shrunk.
   var hasWarnedOfUsage = false
   var earlierChanges: EarlierChanges?
+  private var shrinking: ShrinkingState
 
   init(
     member: consuming Member, in directory: MemberDirectory, effects: CatalogEffects,
@@ -77,6 +78,7 @@ struct MemberRunner: ~Copyable {
     replayCost = ReplayCost(
       replayed: member.status.sizeSinceSnapshot, through: member.applied,
       snapshotAfter: storage.snapshotAfter)
+    shrinking = ShrinkingState(from: member.catalog.snapshot.estimatedSize)
     self.member = member
     self.directory = directory
     self.effects = effects
@@ -199,6 +201,9 @@ struct MemberRunner: ~Copyable {
       freeOldHistory(at: clock.wall)
       checkMetadataRoom()
       checkMetadataUsage()
+      if shrinking.hasHalved(at: member.catalog.snapshot.estimatedSize) {
+        background.returnMemory()
+      }
       if replayCost.isSnapshotDue(for: member.catalog.snapshot) {
         member.requestInterimSnapshot(effects: &effects)
       }
@@ -206,7 +211,7 @@ struct MemberRunner: ~Copyable {
       carryOut()
     case .skip: skip()
     case .replayHistory(let waiter): replayHistory(for: waiter)
-    case .historyReplayed(let history): endHistoryReplay(with: history)
+    case .historyReplayed(let outcome): endHistoryReplay(with: outcome)
     case .useDirectory(let body): body(directory)
     case .run(let job, let executor): executor.run(job)
     default: handleGroupRequest(request)
@@ -300,7 +305,7 @@ struct MemberRunner: ~Copyable {
     endCompaction(.failure(.closed))
     callers.answerAll(.outcomeUnknown)
     if isInGroup { failGroupCallers() }
-    endHistoryReplay(with: nil)
+    endHistoryReplay(with: .success(nil))
     background.finish()
     checkFilesAtClose()
     renewSpareAtClose()
