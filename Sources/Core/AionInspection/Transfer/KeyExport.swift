@@ -14,16 +14,13 @@ package struct KeyExport {
   /// What the export leaves out, a sentence each.
   package private(set) var warnings: [String] = []
   private var sequences: [SequenceRecord] = []
-  private let spool: ExportSpool
-  private let changes: ListingChanges
+  private let keys: SpooledKeys
 
   /// Reads all pages. Above 4 MiB they wait in a temporary file.
   package init(under prefix: MetadataKey, on plane: any CommandProposer) async throws(ClusterError)
   {
     var follower = MetadataFollower(of: MetadataQuery(prefix: prefix), on: plane)
-    (spool, changes) = try await follower.list(into: { ExportSpool() }) {
-      spool, entries throws(ClusterError) in try spool.add(entries)
-    }
+    keys = try await follower.list(into: SpooledKeys.self)
     // They are read after the keys, so they are past every number that those use.
     do { sequences = try await plane.ask(SequenceQuery()) } catch {
       guard error.isForbidden else { throw error }
@@ -39,6 +36,13 @@ package struct KeyExport {
   /// - Parameter output: Gets the bytes in chunks.
   package func write(to output: ([UInt8]) -> Void) throws {
     output(sequences.flatMap { "\($0.line)\n".utf8 })
-    try spool.write(with: changes, to: output)
+    var reader = SpooledKeys.Reader(of: keys)
+    var lines: [UInt8] = []
+    while let entry = try reader.next() {
+      MetadataLine(key: entry.key, value: entry.value, expiry: entry.expiry).json.write(to: &lines)
+      lines.append(UInt8(ascii: "\n"))
+      if lines.count >= 1 << 16 { output(exchange(&lines, with: [])) }
+    }
+    output(lines)
   }
 }

@@ -9,7 +9,7 @@ package struct ListingChanges: Sendable {
   package struct LastEdit: Sendable {
     /// Nil if the key was deleted.
     package let value: [UInt8]?
-    let index: LogIndex
+    package let index: LogIndex
     /// A change does not carry it, so it is nil until `takeExpiries` has seen the entry.
     package fileprivate(set) var expiry: KeyExpiry?
     fileprivate var hasSeenEntry = false
@@ -96,7 +96,13 @@ package struct ListingChanges: Sendable {
     }
   }
 
-  private mutating func set(_ key: [UInt8], to value: [UInt8]?, at index: LogIndex) {
+  /// For a listing of one key, whose watch also has the keys that begin with it.
+  mutating func keepOnlyEditOfPrefix() { edits = edits.filter { [prefix] in $0 == prefix } }
+
+  /// Forgets the edits and deletions, once the pages have them.
+  package mutating func removeAll() { self = ListingChanges(under: prefix, after: through) }
+
+  package mutating func set(_ key: [UInt8], to value: [UInt8]?, at index: LogIndex) {
     if key.starts(with: prefix.bytes) { edits[stored(key)] = LastEdit(value, at: index) }
   }
 

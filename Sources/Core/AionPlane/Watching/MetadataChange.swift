@@ -13,6 +13,11 @@ public struct MetadataChange: Hashable, Sendable {
     /// Nil if the key was deleted.
     public var value: [UInt8]?
 
+    package init(key: [UInt8], value: [UInt8]?) {
+      self.key = key
+      self.value = value
+    }
+
     fileprivate var size: Int { MemoryLayout<Edit>.stride + key.count + (value?.count ?? 0) }
   }
 

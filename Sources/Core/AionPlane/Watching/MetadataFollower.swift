@@ -12,10 +12,12 @@ package struct MetadataFollower: Sendable {
   package typealias Entries = OrderedTree<MetadataKey, Written>
 
   /// Leads to a state that the entries have had, and never to an older one of the same log.
-  package enum Update: Sendable {
-    case all(Entries)
+  package enum Step<Store: ListingStore>: Sendable {
+    case all(Store)
     case edits([MetadataChange.Edit], at: LogIndex)
   }
+
+  package typealias Update = Step<Entries>
 
   private let plane: any CommandProposer
   /// Nil if neither the control plane nor one that it wraps has changes.
@@ -39,6 +41,12 @@ package struct MetadataFollower: Sendable {
   /// - Throws: `closed`, `cancelled`. Only the first call throws if the database does not exist,
   ///   the group is away, or the changes beside the listing are lost again and again.
   package mutating func next() async throws(ClusterError) -> Update {
+    try await next(listingInto: Entries.self)
+  }
+
+  package mutating func next<Store>(
+    listingInto _: Store.Type
+  ) async throws(ClusterError) -> Step<Store> {
     let source = try requireSource()
     var attempts = 0
     var isGroupAway = false
@@ -48,7 +56,9 @@ package struct MetadataFollower: Sendable {
         if isGroupAway { try await waitForMember(of: source) }
         isGroupAway = false
         guard let change = try await changes?.next() else {
-          return .all(try await listAll())
+          var store = Store()
+          store.finish(with: try await listOnce(into: &store))
+          return .all(store)
         }
         // The watch of a listing may be behind the state that the listing has ended with.
         guard change.index > reached ?? .zero else { continue }
@@ -63,24 +73,20 @@ package struct MetadataFollower: Sendable {
     }
   }
 
-  /// Lists the entries for a caller that does not keep them in memory. The changes have their
-  /// expiries.
-  ///
-  /// - Parameters:
-  ///   - start: Makes an empty store, for each attempt.
-  ///   - add: Gets the pages in order.
-  package mutating func list<Store>(
-    into start: () -> Store, _ add: (inout Store, [MetadataEntry]) throws(ClusterError) -> Void
-  ) async throws(ClusterError) -> (Store, ListingChanges) {
+  /// Lists the entries once. Those that were written beside the pages have their expiries, too.
+  package mutating func list<Store: ListingStore>(
+    into _: Store.Type
+  ) async throws(ClusterError) -> Store {
     var attempts = 0
     while true {
-      var store = start()
+      var store = Store()
       let before = reached
       do throws(ClusterError) {
-        var changes = try await listOnce { page throws(ClusterError) in try add(&store, page) }
+        var changes = try await listOnce(into: &store)
         try await addExpiries(to: &changes)
         reached = changes.through
-        return (store, changes)
+        store.finish(with: changes)
+        return store
       } catch {
         reached = before
         guard try mayListAgain(after: error, &attempts) else { throw error }
@@ -121,28 +127,16 @@ package struct MetadataFollower: Sendable {
 
   private func isFollowed(_ key: [UInt8]) -> Bool { !query.isExact || key == query.prefix.bytes }
 
-  private mutating func listAll() async throws(ClusterError) -> Entries {
-    var entries = Entries()
-    let database = query.prefix.database
-    let changes = try await listOnce { page in
-      for entry in page { entries.set(entry.key, in: database, to: entry.value, at: entry.index) }
-    }
-    changes.apply(to: &entries)
-    guard query.isExact else { return entries }
-    var exact = Entries()
-    exact[query.prefix] = entries[query.prefix]
-    return exact
-  }
-
   /// Without their pin, the pages may be of different states. The changes up to the newest of those
   /// make one state of them.
   private mutating func listOnce(
-    eachPage add: ([MetadataEntry]) throws(ClusterError) -> Void
+    into store: inout some ListingStore
   ) async throws(ClusterError) -> ListingChanges {
     let source = try requireSource()
     if era != presentEra, reached != nil { reached = .zero }
     era = presentEra
-    let listed = try await pages(beside: source, add)
+    let listed = try await pages(beside: source) { page throws(ClusterError) in try store.add(page)
+    }
     let collected = listed.watch?.stopCollecting()
     var since = collected?.changes ?? listed.changes
     while since.through < max(listed.newest, reached ?? .zero), era == presentEra {
@@ -150,6 +144,7 @@ package struct MetadataFollower: Sendable {
     }
     guard era == presentEra else { throw .otherLog(asked: since.through.next) }
     reached = since.through
+    if query.isExact { since.keepOnlyEditOfPrefix() }
     var cursor = source.cursor(of: interest, at: since.through.next, in: era)
     if let watch = listed.watch, collected?.hasFailed == false { cursor.goOn(with: watch) }
     changes = MetadataChangeStream(start: cursor).makeAsyncIterator()
@@ -283,7 +278,22 @@ extension MetadataFollower {
   }
 }
 
-extension MetadataFollower.Entries {
+/// Keeps the entries of a listing, in memory or elsewhere.
+package protocol ListingStore: Sendable {
+  init()
+  /// Gets the pages in order.
+  mutating func add(_ page: [MetadataEntry]) throws(ClusterError)
+  /// Gets the changes that make one state of the pages.
+  mutating func finish(with changes: ListingChanges)
+}
+
+extension MetadataFollower.Entries: ListingStore {
+  package mutating func add(_ page: [MetadataEntry]) {
+    for entry in page { set(entry.key, in: entry.database, to: entry.value, at: entry.index) }
+  }
+
+  package mutating func finish(with changes: ListingChanges) { changes.apply(to: &self) }
+
   /// - Parameter value: Nil deletes the key.
   package mutating func set(
     _ key: [UInt8], in database: DatabaseID, to value: [UInt8]?, at index: LogIndex

@@ -1,3 +1,4 @@
+import AionInspection
 import AionModel
 import AionOutput
 import AionPlane
@@ -16,7 +17,8 @@ extension Metadata {
         one is lost. Without --list it exits with 1 if it has missed changes.
 
         With --list, the first change puts all present entries. After missed changes it lists \
-        again, and prints the differences as one change. So the lines always lead to the present.
+        again, and prints the differences as one change. So the lines always lead to the present. \
+        Above 4 MiB it keeps the entries in a temporary file.
         """)
 
     @Argument(help: "Only keys that begin with this.") var prefix = ""
@@ -45,7 +47,7 @@ extension Metadata {
         let changes = plane.metadataChanges(prefix: prefix, in: database, from: start)
         do {
           for try await change in changes.prefix(limit.map { Int($0) } ?? .max) {
-            StandardOutput.write(Array(text(of: change.edits, at: change.index).utf8))
+            write(changeAt: change.index) { change.edits.forEach($0) }
           }
         } catch let error as ClusterError {
           guard case .compacted(let asked, let oldest) = error else { throw error }
@@ -65,44 +67,44 @@ extension Metadata {
 
     private func follow(_ prefix: MetadataKey, on plane: RemoteControlPlane) async throws {
       var follower = MetadataFollower(of: MetadataQuery(prefix: prefix), on: plane)
-      var copy = MetadataCopy(in: prefix.database)
+      var keys = SpooledKeys()
       for number in 0..<(limit.map { Int($0) } ?? .max) {
-        let update = try await follower.next()
-        let edits: [MetadataChange.Edit]
-        switch update {
-        case .edits(let own, _):
-          copy.apply(update)
-          edits = own
-        case .all:
+        switch try await follower.next(listingInto: SpooledKeys.self) {
+        case .edits(let edits, let index):
+          write(changeAt: index) { edits.forEach($0) }
+          try keys.apply(edits, at: index)
+        case .all(let listed):
           if number > 0 { Message.print("aionctl: changes were missed; listed again") }
-          let earlier = copy
-          copy.apply(update)
-          edits = copy.edits(since: earlier)
+          try write(changeAt: follower.reached ?? .zero) { try listed.forEachEdit(since: keys, $0) }
+          keys = listed
         }
-        StandardOutput.write(Array(text(of: edits, at: follower.reached ?? .zero).utf8))
       }
     }
 
-    private func text(of edits: [MetadataChange.Edit], at index: LogIndex) -> String {
-      switch connection.printing.format {
-      case .table:
-        return edits.map { edit in
-          let key = edit.key.escaped
-          let words = edit.value.map { "put  \(key)  \($0.escaped)" } ?? "delete  \(key)"
-          return "\(index)  \(words)\n"
-        }.joined()
-      case .json:
-        let values = edits.map { edit in
-          JSONValue(fields: [
-            "key": .text(edit.key.escaped), "value": edit.value.map { .text($0.escaped) },
-            "text": .plainText(edit.value), "base64": .base64(edit.value),
-          ])
-        }
-        let line = JSONValue(fields: [
-          "index": .unsigned(index.rawValue), "edits": .list(values),
-        ])
-        return "\(line)\n"
+    /// Prints one change in pieces, because a listing may have millions of edits.
+    private func write(
+      changeAt index: LogIndex, edits: ((MetadataChange.Edit) -> Void) throws -> Void
+    ) rethrows {
+      let isJSON = connection.printing.format == .json
+      var text = isJSON ? Array(#"{"index":\#(index.rawValue),"edits":["#.utf8) : []
+      var isFirst = true
+      try edits { edit in
+        if isJSON, !exchange(&isFirst, with: false) { text.append(UInt8(ascii: ",")) }
+        text += isJSON ? "\(json(of: edit))".utf8 : "\(index)  \(words(for: edit))\n".utf8
+        if text.count >= 1 << 16 { StandardOutput.write(exchange(&text, with: [])) }
       }
+      StandardOutput.write(isJSON ? text + "]}\n".utf8 : text)
+    }
+
+    private func words(for edit: MetadataChange.Edit) -> String {
+      edit.value.map { "put  \(edit.key.escaped)  \($0.escaped)" } ?? "delete  \(edit.key.escaped)"
+    }
+
+    private func json(of edit: MetadataChange.Edit) -> JSONValue {
+      JSONValue(fields: [
+        "key": .text(edit.key.escaped), "value": edit.value.map { .text($0.escaped) },
+        "text": .plainText(edit.value), "base64": .base64(edit.value),
+      ])
     }
   }
 }
