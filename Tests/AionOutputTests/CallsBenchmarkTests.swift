@@ -56,6 +56,16 @@ struct CallsBenchmarkTests {
     #expect(rows.compactMap(\.other?.rounds.count) == rounds)
   }
 
+  @Test("has a table for each shape of keys and values, and one for growth")
+  func shapesAndGrowth() throws {
+    let ended = try calls("--shapes", "--growth", "--keys", "600", "--json")
+    try #require(ended.exitCode == 0, "\(ended.errors)")
+    let tables = try JSONDecoder().decode(Report.self, from: Data(ended.outputBytes)).tables
+    #expect(
+      tables.map(\.interface) == ["counters", "timers", "orders", "labels", "series", "growth"])
+    #expect(tables.map { $0.rows.count { $0.other != nil } } == [5, 5, 5, 5, 5, 10])
+  }
+
   @Test("has the rows of a served interface, beside etcd if that is installed", arguments: served)
   func measuresServers(interface: String, expected: [String]) throws {
     let table = try table(of: calls("--through", interface, "--keys", "1500", "--json"))

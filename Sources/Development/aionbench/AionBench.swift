@@ -38,7 +38,7 @@ struct AionBench: AsyncParsableCommand {
       AgentsBenchmark.self, HostsBenchmark.self, HTTPBenchmark.self, ClusterBenchmark.self,
       CommitBenchmark.self, CountersBenchmark.self, StoreBenchmark.self, FollowerBenchmark.self,
       HoldsBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, CallsBenchmark.self,
-      KeysBenchmark.self, OpeningRun.self, PeerRun.self, PeersBenchmark.self,
+      KeysBenchmark.self, GrowthRun.self, OpeningRun.self, PeerRun.self, PeersBenchmark.self,
       PlacementBenchmark.self, QueriesBenchmark.self, RecoverBenchmark.self,
       CacheBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
       TransactionsBenchmark.self, UndoBenchmark.self, WatchBenchmark.self,

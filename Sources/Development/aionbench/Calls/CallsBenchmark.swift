@@ -1,3 +1,4 @@
+import AionCluster
 import AionOutput
 import ArgumentParser
 import Foundation
@@ -34,6 +35,11 @@ struct CallsBenchmark: AsyncParsableCommand {
       With --released, each server gets the keys, compacts them, and restarts from its own \
       directory. Then each aionctl imports the same file into an empty server of its release.
 
+      With --shapes, there is a table for each of five types of typed keys and values, embedded \
+      and never compacted, with 100,000 keys by default. SQLite has native columns for the parts \
+      of keys, for integers and for strings. --growth shows memory and times at two sizes, each \
+      case in a new process.
+
       The number of keys is cut to what fits the largest quota, and the table's header says what \
       ran.
       """)
@@ -42,6 +48,9 @@ struct CallsBenchmark: AsyncParsableCommand {
     parsing: .upToNextOption,
     help: "The interfaces; each has a table. (default: embedded, or released with --released)")
   var through: [CallInterface] = []
+  @Flag(help: "Measure typed keys and values beside SQLite, and no other table.") var shapes = false
+  @Flag(help: "Measure how memory, opening and closing grow, and no other table.") var growth =
+    false
   @Option(help: "A folder with the aiond and aionctl of another release.") var released: String?
   @Option(
     help: """
@@ -81,12 +90,39 @@ struct CallsBenchmark: AsyncParsableCommand {
 
   func run() async throws {
     var reports: [CallsReport] = []
-    for interface in interfaces where !calls(of: interface).isEmpty {
-      let report = try await table(of: interface)
+    func show(_ report: CallsReport) {
       if !json { StandardOutput.print(report.text) }
       reports.append(report)
     }
+    if shapes {
+      show(try await table(of: Shape.counters))
+      show(try await table(of: Shape.timers))
+      show(try await table(of: Shape.orders))
+      show(try await table(of: Shape.labels))
+      show(try await table(of: Shape.series))
+    }
+    if growth {
+      let folder = try WorkFolder(at: directory + "/calls", of: "aionbench")
+      defer { folder.remove() }
+      show(try .growth(of: keys ?? CallWorkload.defaultCount, in: folder.path))
+    }
+    for interface in interfaces where !shapes && !growth && !calls(of: interface).isEmpty {
+      show(try await table(of: interface))
+    }
     if json { StandardOutput.print(try ["tables": reports].jsonText()) }
+  }
+
+  private func table<Key, Value>(of shape: Shape<Key, Value>) async throws -> CallsReport {
+    let folder = try WorkFolder(at: directory + "/calls", of: "aionbench")
+    defer { folder.remove() }
+    let sqlite = try SQLiteConnection(at: folder.path + "/sqlite")
+    let trial = ShapeTrial(
+      shape: shape, count: keys ?? 100_000, rounds: rounds, duration: .milliseconds(milliseconds))
+    let plane = try await DurableControlPlane.open(at: folder.path + "/embedded")
+    try await plane.setMetadataRoom(Limits.largestMetadataRoom)
+    let report = try await trial.table(on: plane, beside: sqlite)
+    await plane.close()
+    return report
   }
 
   private func calls(of interface: CallInterface) -> [Call] {
@@ -159,7 +195,7 @@ struct CallsBenchmark: AsyncParsableCommand {
       if call == .load { for store in stores { try await store.compact() } }
       guard shown.contains(call) else { continue }
       report.add(
-        call, titled: call.title(in: workload, through: interface),
+        call.rawValue, titled: call.title(in: workload, through: interface),
         goal: call.goal(in: workload, through: interface), samples: samples)
     }
     return report

@@ -17,7 +17,7 @@ struct CallsReport: Encodable {
   private let title: String
   private let sides: [String]
   private let keys: Int
-  private let valueSize: Int
+  private let valueSize: Int?
   private let order: String
   private var rows: [Row] = []
 
@@ -32,11 +32,21 @@ struct CallsReport: Encodable {
     valueSize = workload.valueSize
     title = """
       \(interface.title): \(grouped(Double(keys))) keys, \(order), \
-      values of \(grouped(Double(valueSize))) B
+      values of \(grouped(Double(workload.valueSize))) B
       """
   }
 
-  mutating func add(_ call: Call, titled title: String, goal: CallGoal?, samples: [Sample]) {
+  /// For keys that are loaded in their order, and values of no one size.
+  init(named name: String, titled title: String, keys: Int, sides: [String]) {
+    interface = name
+    self.title = title
+    self.keys = keys
+    self.sides = sides
+    valueSize = nil
+    order = CallWorkload.Order.ordered.rawValue
+  }
+
+  mutating func add(_ call: String, titled title: String, goal: CallGoal?, samples: [Sample]) {
     let ours = samples[0]
     let other = samples.dropFirst().first { !$0.rounds.isEmpty }
     let ratio = other.map { other in
@@ -47,7 +57,7 @@ struct CallsReport: Encodable {
     }
     rows.append(
       Row(
-        call: call.rawValue, title: title, ours: ours, other: other, ratio: ratio,
+        call: call, title: title, ours: ours, other: other, ratio: ratio,
         goal: goal?.text, isMet: goal?.isMet(by: ours, ratio: ratio)))
   }
 

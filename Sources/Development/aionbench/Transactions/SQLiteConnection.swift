@@ -37,15 +37,22 @@ final class SQLiteConnection {
     }
   }
 
+  /// A statement whose values the caller binds, and then runs with `forEachStep`.
+  func prepared(_ text: String) -> Row { Row(statement: statement(text, with: [])) }
+
+  func forEachStep(of row: Row, _ body: () throws -> Void) throws {
+    defer { sqlite3_reset(row.statement) }
+    while try step(row.statement, of: "a prepared statement") { try body() }
+  }
+
   private func statement(_ text: String, with values: [[UInt8]]) -> OpaquePointer? {
     var statement = statements[text]
     if statement == nil {
       sqlite3_prepare_v2(database, text, -1, &statement, nil)
       statements[text] = statement
     }
-    let transient = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
     for (place, value) in values.enumerated() {
-      sqlite3_bind_blob(statement, Int32(place + 1), value, Int32(value.count), transient)
+      value.withUnsafeBytes { Row(statement: statement).bind($0, at: Int32(place + 1)) }
     }
     return statement
   }
@@ -69,6 +76,25 @@ extension SQLiteConnection {
       let start = sqlite3_column_blob(statement, column)
       return UnsafeRawBufferPointer(
         start: start, count: Int(sqlite3_column_bytes(statement, column)))
+    }
+
+    func integer(at column: Int32) -> Int { Int(sqlite3_column_int64(statement, column)) }
+    func real(at column: Int32) -> Double { sqlite3_column_double(statement, column) }
+    func text(at column: Int32) -> String { String(decoding: self[column], as: UTF8.self) }
+
+    func bind(_ number: Int, at place: Int32) {
+      sqlite3_bind_int64(statement, place, Int64(number))
+    }
+    func bind(_ number: Double, at place: Int32) { sqlite3_bind_double(statement, place, number) }
+
+    func bind(_ text: String, at place: Int32) {
+      var text = text
+      text.withUTF8 { bind(UnsafeRawBufferPointer($0), at: place) }
+    }
+
+    func bind(_ bytes: UnsafeRawBufferPointer, at place: Int32) {
+      let transient = unsafeBitCast(-1, to: sqlite3_destructor_type.self)
+      sqlite3_bind_blob(statement, place, bytes.baseAddress, Int32(bytes.count), transient)
     }
   }
 }
