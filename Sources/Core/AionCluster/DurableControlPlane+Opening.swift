@@ -47,12 +47,12 @@ extension DurableControlPlane {
     on disk: InMemoryDisk, configuration: DurableConfiguration = DurableConfiguration(),
     clock: KeyClock = KeyClock()
   ) async throws(NodeFault) -> DurableControlPlane {
-    try await open(on: disk, configuration: configuration, clock: clock, mark: nil) { $0 }
+    try await open(on: disk, configuration: configuration, clock: clock, mark: nil) { _ in nil }
   }
 
   static func open(
     on disk: InMemoryDisk, configuration: DurableConfiguration, clock: KeyClock, mark: String?,
-    writer: (EmbeddedLog) -> any EmbeddedWriter
+    writer: (EmbeddedLog) -> (any EmbeddedWriter)?
   ) async throws(NodeFault) -> DurableControlPlane {
     var configuration = configuration
     // A simulated state must not reach a real folder.

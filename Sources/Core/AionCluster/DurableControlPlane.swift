@@ -43,7 +43,10 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
 
   let catalog: SharedCatalog
   let queue: MemberQueue
-  private let writer: any EmbeddedWriter
+  private let log: EmbeddedLog
+  /// Takes the writes in place of `log`, and passes them on. Usually there is none.
+  private let wrapper: (any EmbeddedWriter)?
+  private var writer: any EmbeddedWriter { wrapper ?? log }
   private let unsettled: UnsettledWrites
   package let feed: ChangeFeed
   let board: StatusBoard
@@ -60,10 +63,10 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
   /// Returns once the keys are gone that have expired while the directory was closed.
   init(
     _ replica: OpenMember, _ configuration: DurableConfiguration, simulatedMark: String? = nil,
-    writer: (EmbeddedLog) -> any EmbeddedWriter = { $0 }
+    writer: (EmbeddedLog) -> (any EmbeddedWriter)? = { _ in nil }
   ) async {
-    let log = EmbeddedLog(replica, maximumLevel: configuration.maximumFeatureLevel)
-    self.writer = writer(log)
+    log = EmbeddedLog(replica, maximumLevel: configuration.maximumFeatureLevel)
+    wrapper = writer(log)
     expirer = log.expirer
     directoryMark =
       simulatedMark
@@ -103,7 +106,7 @@ public final class DurableControlPlane: ControlPlane, ClusterCatalog, TxnCoordin
 extension DurableControlPlane: LocalStore {
   package var startedExpirer: Expirer? { expirer.ifStarted }
   package var placer: (any ShardPlacer)? { sharding }
-  package var faults: (any InjectedFaults)? { writer.faults }
+  package var faults: (any InjectedFaults)? { wrapper?.faults }
 
   package var sharding: ShardingConfiguration {
     get { settings.withLock { $0 } }
@@ -125,7 +128,11 @@ extension DurableControlPlane {
   ///   `cancelled` and `storageFailed` the change may still be applied.
   @discardableResult
   public func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
-    guard let fenced = try fence(batch) else { return try await writer.write(batch) }
+    guard let fenced = try fence(batch) else {
+      // A call through the protocol would cost each write two more asynchronous frames.
+      guard let wrapper else { return try await log.write(batch) }
+      return try await wrapper.write(batch)
+    }
     return try await fenced.propose { batch throws(ClusterError) in try await writer.write(batch) }
   }
 

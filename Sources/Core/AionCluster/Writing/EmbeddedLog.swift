@@ -42,6 +42,7 @@ final class EmbeddedLog: EmbeddedWriter, QueuedLog {
 
   var faults: (any InjectedFaults)? { nil }
 
+  @inline(__always)
   func write(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
     do { return try await takeSteps(of: batch) } catch { throw explained(error) }
   }
@@ -76,7 +77,11 @@ final class EmbeddedLog: EmbeddedWriter, QueuedLog {
 
   func review(_ batch: CommandBatch) -> Bool { false }
 
-  func complete(_ batch: inout CommandBatch) { batch = batch.completing(origin: program) }
+  func complete(_ batch: inout CommandBatch) {
+    // The usual case needs no copy of the batch.
+    guard batch.origin != nil else { return batch.origin = program }
+    batch = batch.completing(origin: program)
+  }
 
   /// The first write brings an old directory to the floor, and a new one to the newest level. An
   /// opening raises nothing, because it must work on a full disk, and a program that only reads
