@@ -71,7 +71,7 @@ extension DueQueue {
   /// Entries in ascending order. Each but the first is a sequence of wire fields:
   ///
   ///     1  the nanoseconds since the entry before
-  ///     2  `since`, exclusive-or that of the entry before
+  ///     2  `since`, XORed with the previous `since`
   ///     3  the database, in the same way
   ///     4  the length of the prefix that the key shares with the one before
   ///     5  the rest of the key, which ends the entry

@@ -8,7 +8,7 @@ import AionModel
 /// library does not know, it can only use `read`. A wrapper has the parts of its `wrappedPlane`.
 public struct _PlaneParts: Sendable {
   package enum Kind: Sendable {
-    /// Its log is in this process: in memory, embedded, or that of a member.
+    /// Its log is in this process: in memory, embedded, or in a member.
     case store(any LocalStore)
     /// Its writes go to a cluster, and so do its reads, unless it has a cache.
     case client(any ClusterClient, cache: (any ClientCache)? = nil)

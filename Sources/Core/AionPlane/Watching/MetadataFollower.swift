@@ -73,7 +73,7 @@ package struct MetadataFollower: Sendable {
     }
   }
 
-  /// Lists the entries once. Those that were written beside the pages have their expiries, too.
+  /// Lists the entries once. Entries written during the listing have their expiries, too.
   package mutating func list<Store: ListingStore>(
     into _: Store.Type
   ) async throws(ClusterError) -> Store {

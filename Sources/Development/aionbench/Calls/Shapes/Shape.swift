@@ -10,7 +10,7 @@ struct Shape<Key: Sendable, Value: Codable & Equatable & Sendable> {
   /// Higher numbers give higher keys.
   let key: @Sendable (Int) -> Key
   let value: @Sendable (Int) -> Value
-  /// SQLite's types of the parts of the key, and then that of the value.
+  /// SQLite's column types: one for each part of the key, and then one for the value.
   let columns: [String]
   let bindKey: (Key, SQLiteConnection.Row) -> Void
   let readKey: (SQLiteConnection.Row) -> Key

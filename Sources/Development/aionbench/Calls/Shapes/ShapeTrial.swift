@@ -79,7 +79,7 @@ struct ShapeTrial<Key: Sendable, Value: Codable & Equatable & Sendable> {
     return time / numbers.count
   }
 
-  /// - Parameter numbers: The keys to get, or those of a listing that are checked.
+  /// - Parameter numbers: The keys to get, or the keys to check in a listing.
   private func read(
     _ call: ShapeCall, _ numbers: [Int], from store: some ShapeStore<Key, Value>
   ) async throws -> Duration {
