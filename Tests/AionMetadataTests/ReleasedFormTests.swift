@@ -78,7 +78,7 @@ struct ReleasedFormTests {
       let one = values.damaged(form.write(first))
       let part = String(validating: one, as: UTF8.self).flatMap(form.read)
       let isStored = part.map { Array(form.write($0).utf8) } == one
-      let found = one.withUnsafeBufferPointer(whole._key)
+      let found = one.withUnsafeBufferPointer(whole.key(in:))
       try #require(found == (isStored ? part : nil), "seed \(seed): \(one)")
 
       let two = values.damaged(key)
@@ -86,7 +86,7 @@ struct ReleasedFormTests {
       let parts = texts.compactMap(form.read)
       let isPair =
         parts.count == 2 && Array(ReleasedForms.key(of: parts.map(form.write)).utf8) == two
-      let pair = two.withUnsafeBufferPointer(pairs._key).map { [$0.0, $0.1] }
+      let pair = two.withUnsafeBufferPointer(pairs.key(in:)).map { [$0.0, $0.1] }
       try #require(pair == (isPair ? parts : nil), "seed \(seed): \(two)")
     }
   }
@@ -123,6 +123,25 @@ struct ReleasedFormTests {
     try compare(
       Form(make: { Code(keyText: $0.text()) }, write: { $0.keyText }, read: { Code(keyText: $0) }),
       seed: seed)
+  }
+
+  @Test("A listing puts parts and values of any size at their places in its tuples")
+  func layouts() async throws {
+    struct Mark: Codable, Equatable { let flag: Bool }
+    let plane = InMemoryControlPlane()
+    let (id, date) = (UUID(), Date(timeIntervalSinceReferenceDate: 1.5))
+    let small = Keyspace<Mark>("a/").keyed(by: Int8.self, UUID.self, Int16.self, String.self)
+    let mixed = Keyspace<Int>("b/").keyed(by: Date.self, Data.self, UInt8.self)
+    for number in 0..<3 {
+      try await plane.put(Mark(flag: number == 1), at: (-3, id, Int16(number), "a&b"), in: small)
+      try await plane.put(number, at: (date, Data([9]), UInt8(number)), in: mixed)
+    }
+    let (first, second) = (try await plane.list(small)[1], try await plane.list(mixed)[2])
+    #expect(first.key == (-3, id, 1, "a&b"))
+    #expect(first.value == Mark(flag: true))
+    #expect(second.key == (date, Data([9]), 2))
+    #expect(second.value == 2)
+    #expect(try await plane.keys(mixed, reversed: true).map(\.2) == [2, 1, 0])
   }
 
   @Test("Integers as values", arguments: seeds)

@@ -13,8 +13,8 @@ typealias TextBytes = UnsafeBufferPointer<UInt8>
 
 /// Twenty digits, after a minus sign if the number is negative.
 struct IntegerText {
-  /// The digits are handled in two halves, because 64 bits do not hold all twenty.
-  private static var halfEnd: Int128 { 10_000_000_000 }
+  /// The last 16 digits are handled apart from the first four, because 64 bits do not hold all.
+  private static var lowEnd: Int128 { 10_000_000_000_000_000 }
   private static var end: Int128 { 100_000_000_000_000_000_000 }
 
   let number: Int128
@@ -27,10 +27,10 @@ struct IntegerText {
   init?(_ text: TextBytes) {
     let isNegative = text.first == UInt8(ascii: "-")
     let start = isNegative ? 1 : 0
-    guard text.count == start + 20, let high = text.decimal(at: start..<start + 10),
-      let low = text.decimal(at: start + 10..<start + 20)
+    guard text.count == start + 20, let high = text.decimal(at: start..<start + 4),
+      let low = text.decimal(at: start + 4..<start + 20)
     else { return nil }
-    number = Int128(high) &* Self.halfEnd + Int128(low) - (isNegative ? Self.end : 0)
+    number = Int128(high) &* Self.lowEnd + Int128(low) - (isNegative ? Self.end : 0)
   }
 
   var length: Int { number < 0 ? 21 : 20 }
@@ -44,10 +44,10 @@ struct IntegerText {
 
   fileprivate func write(to text: UnsafeMutableBufferPointer<UInt8>) {
     let written = number < 0 ? Self.end + number : number
-    let (high, low) = written.magnitude.quotientAndRemainder(dividingBy: Self.halfEnd.magnitude)
+    let (high, low) = written.magnitude.quotientAndRemainder(dividingBy: Self.lowEnd.magnitude)
     if number < 0 { text[0] = UInt8(ascii: "-") }
-    text.putDecimal(Int(high), at: length - 20..<length - 10)
-    text.putDecimal(Int(low), at: length - 10..<length)
+    text.putDecimal(Int(high), at: length - 20..<length - 16)
+    text.putDecimal(Int(low), at: length - 16..<length)
   }
 }
 

@@ -103,7 +103,7 @@ struct PartScanner {
     let start = place
     var unescaped: [UInt8]?
     while true {
-      let plain = key[place...].prefix { $0 > comma }
+      let plain = key[place..<endOfPlainBytes]
       unescaped?.append(contentsOf: plain)
       place = plain.endIndex
       let raw = TextBytes(rebasing: key[start..<place])
@@ -114,9 +114,28 @@ struct PartScanner {
         return (raw, unescaped)
       }
       guard let byte = takeLowByte() else { return nil }
-      if unescaped == nil { unescaped = Array(raw) }
+      if unescaped == nil {
+        unescaped = []
+        unescaped?.reserveCapacity(key.count - start)
+        unescaped?.append(contentsOf: raw)
+      }
       unescaped?.append(byte)
     }
+  }
+
+  /// The next place whose byte is a comma or lower; the end if there is none.
+  @inline(__always)
+  private var endOfPlainBytes: Int {
+    var end = place
+    while end + 8 <= key.count {
+      // Only a byte that is too low gets its top bit from this subtraction.
+      let word = key.word(at: end)
+      let low = (word &- 0x0101_0101_0101_0101 &* UInt64(comma + 1)) & ~word & 0x8080_8080_8080_8080
+      guard low == 0 else { return end + low.trailingZeroBitCount / 8 }
+      end += 8
+    }
+    while end < key.count, key[end] > comma { end += 1 }
+    return end
   }
 
   /// Takes an escape, or a byte that should have had one.

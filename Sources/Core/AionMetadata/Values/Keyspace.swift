@@ -124,7 +124,9 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   /// Not for use outside this package.
   public func _stored(_ key: any KeyPart) -> _StoredKey { _StoredKey(key: stored(key.keyText)) }
   /// Not for use outside this package.
-  public func _key(from text: UnsafeBufferPointer<UInt8>) -> String? {
-    String(validatingKey: text)
+  public func _read(
+    _ text: UnsafeBufferPointer<UInt8>, into key: UnsafeMutablePointer<String>
+  ) -> Bool {
+    UnsafeMutableRawPointer(key).initialize(ifAny: String(validatingKey: text))
   }
 }

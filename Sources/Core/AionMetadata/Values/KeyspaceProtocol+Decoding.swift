@@ -4,21 +4,8 @@ package import AionModel
 extension KeyspaceProtocol {
   /// Nil if it is skipped.
   func entry(key: [UInt8], value: [UInt8]) throws(ClusterError) -> Entry? {
-    guard let own = try self.key(stored: key), let value = try self.value(value, at: key) else {
-      return nil
-    }
-    return (own, value)
-  }
-
-  /// Nil if it is skipped.
-  @inline(__always)
-  func value(_ bytes: [UInt8], at key: [UInt8]) throws(ClusterError) -> Value? {
-    if let number = StoredJSON.integer(bytes, as: Value.self) { return number }
-    let stored = MetadataKey(database: _untyped.database, bytes: key)
-    do throws(ClusterError) { return try StoredJSON.decode(bytes, at: stored) as Value } catch {
-      try _untyped.skip(key, because: error)
-      return nil
-    }
+    try change(of: MetadataKey(database: _untyped.database, bytes: key), from: nil, to: value)
+      .flatMap { change in change.new.map { (change.key, $0) } }
   }
 
   /// A key with its values before and after a change; nil if it is skipped.
@@ -36,20 +23,27 @@ extension KeyspaceProtocol {
 
   /// Nil if it is skipped.
   func key(stored key: [UInt8]) throws(ClusterError) -> Key? {
-    try self.key(stored: key, from: _untyped.prefix.utf8.count)
+    let start = _untyped.prefix.utf8.count
+    let own = key.withUnsafeBufferPointer { self.key(in: TextBytes(rebasing: $0.dropFirst(start))) }
+    if own == nil { try skipInvalidKey(key) }
+    return own
   }
 
-  /// - Parameter start: The length of the prefix, which a loop looks up only once.
-  @inline(__always)
-  func key(stored key: [UInt8], from start: Int) throws(ClusterError) -> Key? {
-    var own: Key?
-    key.withUnsafeBufferPointer { own = _key(from: TextBytes(rebasing: $0.dropFirst(start))) }
-    if let own { return own }
+  /// Nil unless the text, which is without the prefix, is a key in its stored form.
+  package func key(in text: UnsafeBufferPointer<UInt8>) -> Key? {
+    withUnsafeTemporaryAllocation(of: Key.self, capacity: 1) { memory in
+      guard let key = memory.baseAddress, _read(text, into: key) else { return nil }
+      return key.move()
+    }
+  }
+
+  /// Throws, unless this keyspace skips invalid entries.
+  @inline(never)
+  func skipInvalidKey(_ key: [UInt8]) throws(ClusterError) {
     let words = MetadataKey(database: _untyped.database, bytes: key).words
-    let isText = String(validating: key.dropFirst(start), as: UTF8.self) != nil
+    let isText = String(validating: key.dropFirst(_untyped.prefix.utf8.count), as: UTF8.self) != nil
     let flaw = isText ? "no \(Key.self) in its stored form" : "no UTF-8; read it as bytes"
     try _untyped.skip(key, because: Refusals.invalidValue("\(words) has a key that is \(flaw)"))
-    return nil
   }
 
   func decoded(_ values: [[UInt8]?], at keys: [[UInt8]]) throws(ClusterError) -> [Value?] {

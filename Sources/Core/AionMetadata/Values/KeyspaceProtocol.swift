@@ -15,7 +15,7 @@ public protocol KeyspaceProtocol<Key, Value>: Sendable {
   /// Not for use outside this package.
   func _stored(_ key: KeyArgument) -> _StoredKey
   /// Not for use outside this package.
-  func _key(from text: UnsafeBufferPointer<UInt8>) -> Key?
+  func _read(_ text: UnsafeBufferPointer<UInt8>, into key: UnsafeMutablePointer<Key>) -> Bool
 }
 
 /// Not for use outside this package.

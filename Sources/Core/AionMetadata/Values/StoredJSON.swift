@@ -35,22 +35,31 @@ package enum StoredJSON {
   package static func decode<Value: Decodable>(
     _ bytes: [UInt8], at key: MetadataKey
   ) throws(ClusterError) -> Value {
-    if let number = integer(bytes, as: Value.self) { return number }
-    do { return try decoder.decode(Value.self, from: Data(bytes)) } catch {
-      throw Refusals.invalidValue("\(key.words) is no \(Value.self): \(reason(error))")
+    if isInteger(Value.self), let number = Int(json: bytes) {
+      return unsafeBitCast(number, to: Value.self)
+    }
+    return try decode(Data(bytes), at: key)
+  }
+
+  static func decode<Value: Decodable>(
+    _ bytes: TextBytes, at key: @autoclosure () -> MetadataKey
+  ) throws(ClusterError) -> Value {
+    try decode(Data(buffer: bytes), at: key())
+  }
+
+  @inline(__always)
+  private static func decode<Value: Decodable>(
+    _ json: Data, at key: @autoclosure () -> MetadataKey
+  ) throws(ClusterError) -> Value {
+    do { return try decoder.decode(Value.self, from: json) } catch {
+      throw Refusals.invalidValue("\(key().words) is no \(Value.self): \(reason(error))")
     }
   }
 
-  /// An integer in the form that `add` reads and writes. A `JSONDecoder` would take a hundred times
-  /// as long. Nil for any other type or form.
+  /// Whether its values have the form that `add` reads and writes, and the memory of an `Int`. A
+  /// `JSONDecoder` would take a hundred times as long for them.
   @inline(__always)
-  static func integer<Value>(_ bytes: [UInt8], as type: Value.Type) -> Value? {
-    guard isInteger(type), let number = Int(json: bytes) else { return nil }
-    return unsafeBitCast(number, to: type)
-  }
-
-  @inline(__always)
-  private static func isInteger(_ type: Any.Type) -> Bool { type == Int.self || type == Int64.self }
+  static func isInteger(_ type: Any.Type) -> Bool { type == Int.self || type == Int64.self }
 
   /// The stored fields for which the type does not ask; nil if it cannot decode the value.
   static func unknownFields<Value: Decodable>(

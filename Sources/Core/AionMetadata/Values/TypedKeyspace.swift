@@ -16,16 +16,16 @@ public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceP
   /// Not for use outside this package.
   public private(set) var _untyped: Keyspace<Value>
   private let encode: @Sendable (_ prefix: String, Key) -> [UInt8]
-  /// Nil for a key, without its prefix, that is not in its stored form.
-  private let decode: @Sendable (TextBytes) -> Key?
+  private let decoder: KeyDecoder
 
+  /// - Parameter decoder: For exactly the types of `Key`.
   fileprivate init(
-    _ untyped: Keyspace<Value>, encode: @escaping @Sendable (_ prefix: String, Key) -> [UInt8],
-    decode: @escaping @Sendable (TextBytes) -> Key?
+    _ untyped: Keyspace<Value>, _ decoder: KeyDecoder,
+    encode: @escaping @Sendable (_ prefix: String, Key) -> [UInt8]
   ) {
     _untyped = untyped
+    self.decoder = decoder
     self.encode = encode
-    self.decode = decode
   }
 
   /// Not for use outside this package.
@@ -34,7 +34,10 @@ public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceP
   }
 
   /// Not for use outside this package.
-  public func _key(from text: UnsafeBufferPointer<UInt8>) -> Key? { decode(text) }
+  public func _read(_ text: UnsafeBufferPointer<UInt8>, into key: UnsafeMutablePointer<Key>) -> Bool
+  {
+    decoder.read(text, into: key)
+  }
 
   /// The keys with this first part. Each is then named by its second part.
   public func within<A: KeyPart, B: KeyPart>(_ first: A) -> TypedKeyspace<B, Value>
@@ -76,32 +79,17 @@ extension Keyspace {
   /// The same entries, with keys of this type. A key is stored as its `keyText`; after `within`,
   /// as a last part.
   public func keyed<A: KeyPart>(by _: A.Type) -> TypedKeyspace<A, Value> {
-    let first = PartReader<A>.make()
-    guard isWithinParts else {
-      return TypedKeyspace(
-        self, encode: { [UInt8](prefix: $0, whole: $1.keyText) }, decode: first.read)
-    }
-    return TypedKeyspace(self) {
-      [UInt8](prefix: $0, parts: [$1.keyText])
-    } decode: {
-      var parts = PartScanner($0)
-      guard let a = first.next(of: &parts), parts.isAtEnd else { return nil }
-      return a
-    }
+    isWithinParts
+      ? TypedKeyspace(self, KeyDecoder(parts: A.self)) { [UInt8](prefix: $0, parts: [$1.keyText]) }
+      : TypedKeyspace(self, KeyDecoder(whole: A.self)) { [UInt8](prefix: $0, whole: $1.keyText) }
   }
 
   /// The same entries, with keys of two parts. A key is stored as by `String(keyParts:)`.
   public func keyed<A: KeyPart, B: KeyPart>(
     by _: A.Type, _: B.Type
   ) -> TypedKeyspace<(A, B), Value> {
-    let (first, second) = (PartReader<A>.make(), PartReader<B>.make())
-    return TypedKeyspace(self) {
+    TypedKeyspace(self, KeyDecoder(parts: A.self, B.self)) {
       [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText])
-    } decode: {
-      var parts = PartScanner($0)
-      guard let a = first.next(of: &parts), let b = second.next(of: &parts), parts.isAtEnd
-      else { return nil }
-      return (a, b)
     }
   }
 
@@ -109,15 +97,8 @@ extension Keyspace {
   public func keyed<A: KeyPart, B: KeyPart, C: KeyPart>(
     by _: A.Type, _: B.Type, _: C.Type
   ) -> TypedKeyspace<(A, B, C), Value> {
-    let (first, second, third) = (PartReader<A>.make(), PartReader<B>.make(), PartReader<C>.make())
-    return TypedKeyspace(self) {
+    TypedKeyspace(self, KeyDecoder(parts: A.self, B.self, C.self)) {
       [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText, $1.2.keyText])
-    } decode: {
-      var parts = PartScanner($0)
-      guard let a = first.next(of: &parts), let b = second.next(of: &parts),
-        let c = third.next(of: &parts), parts.isAtEnd
-      else { return nil }
-      return (a, b, c)
     }
   }
 
@@ -125,16 +106,8 @@ extension Keyspace {
   public func keyed<A: KeyPart, B: KeyPart, C: KeyPart, D: KeyPart>(
     by _: A.Type, _: B.Type, _: C.Type, _: D.Type
   ) -> TypedKeyspace<(A, B, C, D), Value> {
-    let (first, second) = (PartReader<A>.make(), PartReader<B>.make())
-    let (third, fourth) = (PartReader<C>.make(), PartReader<D>.make())
-    return TypedKeyspace(self) {
+    TypedKeyspace(self, KeyDecoder(parts: A.self, B.self, C.self, D.self)) {
       [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText, $1.2.keyText, $1.3.keyText])
-    } decode: {
-      var parts = PartScanner($0)
-      guard let a = first.next(of: &parts), let b = second.next(of: &parts),
-        let c = third.next(of: &parts), let d = fourth.next(of: &parts), parts.isAtEnd
-      else { return nil }
-      return (a, b, c, d)
     }
   }
 }

@@ -17,7 +17,9 @@ extension [UInt8] {
   package init?(hexadecimal text: some Collection<UInt8>) {
     let capitals = UInt8(ascii: "A")...UInt8(ascii: "F")
     let lowercased = text.map { capitals.contains($0) ? $0 | 0x20 : $0 }
-    guard let bytes = HexDigits.lowercase.bytes(of: lowercased[...]) else { return nil }
+    guard let bytes = lowercased.withUnsafeBufferPointer(HexDigits.lowercase.bytes) else {
+      return nil
+    }
     self = bytes
   }
 

@@ -22,7 +22,7 @@ package struct HexDigits: Sendable {
   }
 
   /// Nil unless the text is two digits of this case for each byte.
-  package func bytes(of text: ArraySlice<UInt8>) -> [UInt8]? {
+  package func bytes(of text: UnsafeBufferPointer<UInt8>) -> [UInt8]? {
     guard text.count.isMultiple(of: 2) else { return nil }
     var bytes: [UInt8] = []
     bytes.reserveCapacity(text.count / 2)
@@ -33,12 +33,18 @@ package struct HexDigits: Sendable {
     return bytes
   }
 
+  // Without branches, because the processor cannot predict whether a random digit is a letter.
+
   @inlinable
-  func digit(_ value: UInt8) -> UInt8 { value < 10 ? UInt8(ascii: "0") + value : ten + value - 10 }
+  func digit(_ value: UInt8) -> UInt8 {
+    let isLetter = (value &+ 6) &>> 4
+    return UInt8(ascii: "0") &+ value &+ isLetter &* (ten &- UInt8(ascii: "0") &- 10)
+  }
 
   @inlinable
   func value(of digit: UInt8) -> UInt8? {
-    let (number, letter) = (digit &- UInt8(ascii: "0"), digit &- ten)
-    return number < 10 ? number : letter < 6 ? letter + 10 : nil
+    // Letters have bit 6, and "a" and "A" end in the bits of 1.
+    let value = (digit &+ 9 &* (digit &>> 6)) & 15
+    return self.digit(value) == digit ? value : nil
   }
 }

@@ -25,7 +25,7 @@ package struct Addition: Hashable, Sendable {
   ///
   /// - Parameter value: Nil if the key does not exist.
   package func sum(to value: [UInt8]?) throws(ClusterError) -> Int {
-    guard let present = value == nil ? 0 : value.flatMap(Int.init(json:)) else {
+    guard let present = value == nil ? 0 : value.flatMap({ Int(json: $0) }) else {
       throw Refusals.invalidValue("\(key.words) is no integer, so nothing can be added to it")
     }
     let (sum, overflows) = present.addingReportingOverflow(amount)

@@ -47,6 +47,21 @@ package struct KeyLeaf: TreeLeaf {
     outside.isEmpty || outside[place].isEmpty ? nil : outside[place]
   }
 
+  /// Gets the bytes of a key and its value, which it must not keep. It returns whether to go on.
+  package typealias Borrower = (
+    _ key: UnsafeBufferPointer<UInt8>, _ value: UnsafeBufferPointer<UInt8>
+  ) -> Bool
+
+  @inline(__always)
+  func lend(at places: StrideTo<Int>, omitsValues: Bool, to body: Borrower) {
+    records.lend(at: places) { place, key, value in
+      let key = key.assumingMemoryBound(to: UInt8.self)
+      guard !omitsValues else { return body(key, UnsafeBufferPointer(start: nil, count: 0)) }
+      return largeValue(at: place)?.withUnsafeBufferPointer { body(key, $0) }
+        ?? body(key, value.assumingMemoryBound(to: UInt8.self))
+    }
+  }
+
   /// The sums of all hashes and lengths.
   var totals: (digest: StateDigest, length: Int) { records.totals }
   /// Its memory, without the large values.

@@ -63,22 +63,17 @@ struct PackedRecords: Sendable {
     }
   }
 
-  /// Appends keys as text, without their first `start` bytes. It stops before one that is no ASCII.
-  func appendASCIIKeys(at places: StrideTo<Int>, from start: Int, to names: inout [String]) {
-    reading { leaf in
-      let prefix = Bytes(rebasing: leaf.prefix.dropFirst(start))
-      guard prefix.reduce(0, |) < 0x80 else { return }
-      for place in places {
-        let suffix = Bytes(
-          rebasing: leaf[place].suffix.dropFirst(max(start - leaf.prefix.count, 0)))
-        guard suffix.reduce(0, |) < 0x80 else { return }
-        let length = prefix.count + suffix.count
-        names.append(
-          String(unsafeUninitializedCapacity: length) { text in
-            UnsafeMutableRawBufferPointer(text).put(contentsOf: prefix, at: 0)
-            UnsafeMutableRawBufferPointer(text).put(contentsOf: suffix, at: prefix.count)
-            return length
-          })
+  /// Lends the whole key and the inner value at each place, for as long as `body` returns true.
+  @inline(__always)
+  func lend(at places: StrideTo<Int>, to body: (Int, _ key: Bytes, _ value: Bytes) -> Bool) {
+    withUnsafeTemporaryAllocation(byteCount: Limits.metadataKeyLength.bytes, alignment: 8) { key in
+      reading { leaf in
+        key.put(contentsOf: leaf.prefix, at: 0)
+        for place in places {
+          let record = leaf[place]
+          key.put(contentsOf: record.suffix, at: leaf.prefix.count)
+          guard body(place, Bytes(rebasing: key[..<record.keyLength]), record.value) else { return }
+        }
       }
     }
   }

@@ -44,40 +44,39 @@ package struct EntryRun: Sequence, IteratorProtocol, Sendable {
   /// The number of entries that are left.
   package var count: Int { ranks.count }
 
+  /// The most entries that the budget may allow.
+  package var mostWithinBudget: Int { Swift.min(count, budget / MetadataRecord.overhead + 1) }
+
   package mutating func next() -> MetadataEntry? {
-    guard let rank = nextRank() else { return nil }
-    guard fetched.isEmpty else { return takeFetched(at: rank) }
-    let (head, value) = takeStored(at: rank)
-    return MetadataEntry(
-      database: head.database, key: key, value: value, index: head.index,
-      expiry: expiries.expiry(of: MetadataKey(database: head.database, bytes: key)))
+    guard budget > 0, let rank = isReversed ? ranks.popLast() : ranks.popFirst() else { return nil }
+    let entry = fetched.isEmpty ? stored(at: rank) : fetched[rank]
+    budget -= entry.key.count + entry.value.count + MetadataRecord.overhead
+    return entry
   }
 
-  /// As `next`, but it does not look for an expiry.
-  package mutating func nextKeyAndValue() -> (key: [UInt8], value: [UInt8])? {
-    guard let rank = nextRank() else { return nil }
-    guard fetched.isEmpty else {
-      let entry = takeFetched(at: rank)
-      return (entry.key, entry.value)
+  /// Lends the keys and values of the next entries to `body`, for as long as it returns true. That
+  /// takes no arrays, and does not look for expiries.
+  package mutating func lend(to body: KeyLeaf.Borrower) {
+    var goesOn = true
+    while goesOn, !fetched.isEmpty, let entry = next() {
+      goesOn = entry.key.withUnsafeBufferPointer { key in
+        entry.value.withUnsafeBufferPointer { body(key, $0) }
+      }
     }
-    let value = takeStored(at: rank).value
-    return (key, value)
-  }
-
-  /// Takes the next keys as text, without their first `start` bytes, and with no entry in between.
-  /// It stops when there are `limit` names, or at a key that needs `next`: one that was fetched, or
-  /// is no ASCII.
-  package mutating func takeASCIIKeys(from start: Int, into names: inout [String], limit: Int) {
-    while fetched.isEmpty, names.count < limit, let rank = isReversed ? ranks.last : ranks.first {
+    while goesOn, budget > 0, let rank = isReversed ? ranks.last : ranks.first {
       advance(to: rank)
-      let before = names.count
-      let wanted = Swift.min(limit - before, count, isReversed ? place + 1 : leaf.count - place)
+      let wanted = Swift.min(count, isReversed ? place + 1 : leaf.count - place)
+      var (taken, left) = (0, budget)
       let places = stride(from: place, to: place + wanted * step, by: step)
-      leaf.records.appendASCIIKeys(at: places, from: start, to: &names)
-      let taken = names.count - before
+      leaf.lend(at: places, omitsValues: omitsValues) { key, value in
+        taken += 1
+        left -= key.count + value.count + MetadataRecord.overhead
+        goesOn = body(key, value)
+        return goesOn && left > 0
+      }
+      budget = left
       ranks = isReversed ? ranks.dropLast(taken) : ranks.dropFirst(taken)
       place += (taken - 1) * step
-      guard taken == wanted else { return }
     }
   }
 
@@ -91,22 +90,12 @@ package struct EntryRun: Sequence, IteratorProtocol, Sendable {
   }
 
   @inline(__always)
-  private mutating func nextRank() -> Int? {
-    budget <= 0 ? nil : isReversed ? ranks.popLast() : ranks.popFirst()
-  }
-
-  private mutating func takeFetched(at rank: Int) -> MetadataEntry {
-    budget -= fetched[rank].key.count + fetched[rank].value.count + MetadataRecord.overhead
-    return fetched[rank]
-  }
-
-  /// It leaves the entry's key in `key`.
-  @inline(__always)
-  private mutating func takeStored(at rank: Int) -> (head: PackedRecords.Head, value: [UInt8]) {
+  private mutating func stored(at rank: Int) -> MetadataEntry {
     advance(to: rank)
     let head = leaf.records.read(at: place, key: &key, value: &value, omitsValue: omitsValues)
-    let whole = (omitsValues ? nil : leaf.largeValue(at: place)) ?? value
-    budget -= key.count + whole.count + MetadataRecord.overhead
-    return (head, whole)
+    let large = omitsValues ? nil : leaf.largeValue(at: place)
+    return MetadataEntry(
+      database: head.database, key: key, value: large ?? value, index: head.index,
+      expiry: expiries.expiry(of: MetadataKey(database: head.database, bytes: key)))
   }
 }

@@ -25,7 +25,6 @@ package struct RangeListing<Element> {
   ) throws(ClusterError) {
     let before = elements.count
     var run = EntryRun(entries)
-    if elements.isEmpty { elements.reserveCapacity(entries.count) }
     try convert(&run, &elements, .max)
     next = next?.rest(after: extent, found: elements.count - before)
   }
@@ -37,7 +36,6 @@ package struct RangeListing<Element> {
     try query.mark?.check(query.range, in: state)
     var run = EntryRun(of: query, in: state)
     let limit = elements.count + min(query.limit, run.count)
-    elements.reserveCapacity(limit)
     try convert(&run, &elements, limit)
     return elements
   }
@@ -46,6 +44,7 @@ package struct RangeListing<Element> {
 extension RangeListing<MetadataEntry> {
   package init(of query: RangeQuery) {
     self.init(of: query) { run, entries, limit in
+      if entries.isEmpty { entries.reserveCapacity(Swift.min(limit, run.mostWithinBudget)) }
       while entries.count < limit, let entry = run.next() { entries.append(entry) }
     }
   }

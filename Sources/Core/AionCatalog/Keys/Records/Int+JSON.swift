@@ -6,6 +6,11 @@ extension Int {
 
   /// Nil unless it is written as `json` writes it, apart from white space around it.
   package init?(json value: [UInt8]) {
+    guard let number = value.withUnsafeBufferPointer({ Int(json: $0) }) else { return nil }
+    self = number
+  }
+
+  package init?(json value: UnsafeBufferPointer<UInt8>) {
     func isSpace(_ byte: UInt8) -> Bool { byte == 32 || byte == 10 || byte == 13 || byte == 9 }
     var (start, end) = (0, value.count)
     while start < end, isSpace(value[start]) { start += 1 }

@@ -50,7 +50,7 @@ extension Shape<Int, Order> {
       name: "orders", title: "Int keys, structs with a UUID, a Date and five lines",
       keyspace: Keyspace<Order>("orders/").keyed(by: Int.self), key: { $0 },
       value: { Order(number: $0) }, columns: ["INTEGER", "BLOB"], bindKey: { $1.bind($0, at: 1) },
-      readKey: { $0.integer(at: 0) }, goals: [.values: 1, .readFour: 1.3])
+      readKey: { $0.integer(at: 0) }, goals: [.values: 1])
   }
 }
 
