@@ -126,4 +126,82 @@ struct ClosingTests {
     #expect(try await store.count(Self.numbers) == 900 * Self.batches)
     await store.close()
   }
+
+  @Test(
+    "A watcher whose history is being replayed ends if the store is closed or compacted",
+    arguments: [false, true])
+  func interruptedReplay(isClosed: Bool) async throws {
+    let indexes = try await fill()
+    let store = try await folder.open(DurableConfiguration())
+    let watcher = Task { try await watch(store, from: indexes[0], count: indexes.count) }
+    await Task.yield()
+    if isClosed { await store.close() } else { try await store.compact(erasingHistory: true) }
+    switch await watcher.result {
+    case .success(let seen): #expect(indexes.starts(with: seen))
+    case .failure(let error):
+      #expect(isClosed ? error as? ClusterError == .closed : isCompacted(error as? ClusterError))
+    }
+    await store.close()
+    try await folder.open(DurableConfiguration()).close()
+  }
+}
+
+@Suite("A close that cannot leave its snapshot costs no write", .timeLimit(.minutes(5)))
+struct FailedClosingTests {
+  private let disk = InMemoryDisk()
+  private let digest: StateDigest
+
+  /// The log is long enough for a snapshot, and there is none yet.
+  init() async throws {
+    var configuration = DurableConfiguration(preallocation: .zero)
+    configuration.spareLimit = .zero
+    let store = try await DurableControlPlane.open(on: disk, configuration: configuration)
+    for key in 0..<4 as Range<UInt8> {
+      try await store.putMetadata([key], value: [UInt8](repeating: key, count: 256 << 10))
+    }
+    await store.close()
+    digest = store.snapshot().digest
+  }
+
+  /// - Returns: Whether the close has left a snapshot.
+  private func close(after fault: (InMemoryDisk) -> Void) async throws -> Bool {
+    let copy = disk.copy()
+    copy.faults.capacity = .gibibytes(4)
+    let store = try await DurableControlPlane.open(on: copy)
+    fault(copy)
+    await store.close()
+    copy.crash()
+    copy.faults = InMemoryDisk.Faults()
+    let again = try await DurableControlPlane.open(on: copy)
+    let hasSnapshot = again.status().snapshotIndex > .zero
+    #expect(again.snapshot().digest == digest)
+    try await again.putMetadata([9], value: [])
+    await again.close()
+    return hasSnapshot
+  }
+
+  @Test("A crash at any of its steps")
+  func crash() async throws {
+    var steps = 0
+    while try await !close(after: { $0.faults.operationsBeforeCrash = steps }) {
+      steps += 1
+      try #require(steps < 200, "no close leaves a snapshot")
+    }
+    #expect(steps > 5)
+    for later in steps...steps + 15 {
+      _ = try await close { $0.faults.operationsBeforeCrash = later }
+    }
+  }
+
+  @Test("A disk that is full at any of its steps")
+  func fullDisk() async throws {
+    var outcomes: Set<Bool> = []
+    for kibibytes in [0, 2, 4, 6, 8, 12, 16, 32, 8_192] {
+      let hasSnapshot = try await close { disk in
+        disk.faults.capacity = .gibibytes(4) - (disk.freeSpace ?? .zero) + .kibibytes(kibibytes)
+      }
+      outcomes.insert(hasSnapshot)
+    }
+    #expect(outcomes == [false, true])
+  }
 }
