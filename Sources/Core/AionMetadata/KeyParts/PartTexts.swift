@@ -42,7 +42,7 @@ struct IntegerText {
     }
   }
 
-  fileprivate func write(to text: UnsafeMutableBufferPointer<UInt8>) {
+  func write(to text: UnsafeMutableBufferPointer<UInt8>) {
     let written = number < 0 ? Self.end + number : number
     let (high, low) = written.magnitude.quotientAndRemainder(dividingBy: Self.lowEnd.magnitude)
     if number < 0 { text[0] = UInt8(ascii: "-") }
@@ -63,14 +63,19 @@ struct DateText: Equatable {
     return Date(timeIntervalSinceReferenceDate: whole + Double(nanoseconds) / 1e9)
   }
 
+  var length: Int { seconds < 0 ? 31 : 30 }
+
   var string: String {
-    let whole = IntegerText(Int128(seconds))
-    return String(unsafeUninitializedCapacity: whole.length + 10) { text in
-      whole.write(to: text)
-      text[whole.length] = UInt8(ascii: ".")
-      text.putDecimal(nanoseconds, at: whole.length + 1..<whole.length + 10)
-      return whole.length + 10
+    String(unsafeUninitializedCapacity: length) { text in
+      write(to: text)
+      return length
     }
+  }
+
+  func write(to text: UnsafeMutableBufferPointer<UInt8>) {
+    IntegerText(Int128(seconds)).write(to: text)
+    text[length - 10] = UInt8(ascii: ".")
+    text.putDecimal(nanoseconds, at: length - 9..<length)
   }
 }
 
@@ -103,18 +108,27 @@ extension DateText {
 
 /// A `uuidString`. Foundation takes ten times as long to write or read one.
 enum UUIDText {
-  private static var length: Int { 36 }
+  static var length: Int { 36 }
 
   static func string(of id: UUID) -> String {
     String(unsafeUninitializedCapacity: length) { text in
-      text.initialize(repeating: UInt8(ascii: "-"))
-      withUnsafeBytes(of: id.uuid) { bytes in
-        for (byte, value) in bytes.enumerated() {
-          let start = start(ofByte: byte)
-          (text[start], text[start + 1]) = HexDigits.uppercase.digits(of: value)
-        }
-      }
+      write(id, to: text)
       return length
+    }
+  }
+
+  static func write(_ id: UUID, to text: UnsafeMutableBufferPointer<UInt8>) {
+    precondition(text.count >= length, "no room for a UUID")
+    withUnsafeBytes(of: id.uuid) { bytes in
+      var place = 0
+      for byte in bytes.indices {
+        if byte == 4 || byte == 6 || byte == 8 || byte == 10 {
+          text[place] = UInt8(ascii: "-")
+          place += 1
+        }
+        (text[place], text[place + 1]) = HexDigits.uppercase.digits(of: bytes[byte])
+        place += 2
+      }
     }
   }
 
@@ -122,15 +136,25 @@ enum UUIDText {
     let dash = UInt8(ascii: "-")
     guard text.count == length, (text[8], text[13], text[18], text[23]) == (dash, dash, dash, dash)
     else { return nil }
-    var bytes = SIMD16<UInt8>()
-    for byte in bytes.indices {
-      let start = start(ofByte: byte)
-      guard let value = HexDigits.uppercase.byte(text[start], text[start + 1]) else { return nil }
-      bytes[byte] = value
+    func digits(_ first: Int, _ second: Int) -> UInt64 {
+      text.word(at: first) & 0xFFFF_FFFF | text.word(at: second) << 32
     }
-    return withUnsafeBytes(of: bytes) { UUID(uuid: $0.load(as: uuid_t.self)) }
+    guard let a = bytes(of: text.word(at: 0)), let b = bytes(of: digits(9, 14)),
+      let c = bytes(of: digits(19, 24)), let d = bytes(of: text.word(at: 28))
+    else { return nil }
+    return withUnsafeBytes(of: (a, b, c, d)) { UUID(uuid: $0.load(as: uuid_t.self)) }
   }
 
-  /// A dash stands before the bytes 4, 6, 8 and 10.
-  private static func start(ofByte byte: Int) -> Int { 2 * byte + min(max(byte / 2 - 1, 0), 4) }
+  /// The four bytes of eight digits, in the order of memory. It reads them all at once, as
+  /// `HexDigits` reads one: a digit is valid if its value is written as that digit.
+  @inline(__always)
+  private static func bytes(of digits: UInt64) -> UInt32? {
+    let each: UInt64 = 0x0101_0101_0101_0101
+    let values = ((digits & (15 &* each)) &+ 9 &* (digits >> 6 & each)) & (15 &* each)
+    let letters = (values &+ 6 &* each) >> 4 & each
+    guard values &+ 0x30 &* each &+ 7 &* letters == digits else { return nil }
+    let pairs = (values << 4 | values >> 8) & 0x00FF_00FF_00FF_00FF
+    let fours = (pairs | pairs >> 8) & 0x0000_FFFF_0000_FFFF
+    return UInt32(truncatingIfNeeded: fours | fours >> 16).littleEndian
+  }
 }

@@ -60,30 +60,69 @@ private var slash: UInt8 { UInt8(ascii: "/") }
 extension [UInt8] {
   /// The stored key of one part, which is not escaped.
   init(prefix: String, whole text: String) {
-    self.init()
-    reserveCapacity(prefix.utf8.count + text.utf8.count)
-    self += prefix.utf8
-    self += text.utf8
+    self = KeyWriter.key(after: prefix, ofAtMost: text.utf8.count) { $0.append(text) }
   }
 
   /// The stored key of the parts with these texts.
   init(prefix: String, parts texts: [String]) {
-    self.init()
-    reserveCapacity(texts.reduce(prefix.utf8.count) { $0 + $1.utf8.count + 2 })
-    self += prefix.utf8
-    for place in texts.indices {
-      if place > 0 { self += String.partEnd.utf8 }
-      var text = texts[place]
-      text.withUTF8 { append(escaping: $0) }
+    let room = texts.reduce(0) { $0 + KeyWriter.room(forPartOf: $1.utf8.count) }
+    self = KeyWriter.key(after: prefix, ofAtMost: room) { writer in
+      for place in texts.indices {
+        if place > 0 { writer.endPart() }
+        writer.append(escaping: texts[place])
+      }
+    }
+  }
+}
+
+/// Writes a key on the stack, so that its array is allocated once, with the exact length.
+struct KeyWriter {
+  private let buffer: UnsafeMutableBufferPointer<UInt8>
+  private var length = 0
+
+  /// With its escapes and its end.
+  static func room(forPartOf length: Int) -> Int { 3 * length + 2 }
+
+  @inline(__always)
+  static func key(after prefix: String, ofAtMost room: Int, _ fill: (inout Self) -> Void) -> [UInt8]
+  {
+    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: prefix.utf8.count + room) { buffer in
+      var writer = Self(buffer: buffer)
+      writer.append(prefix)
+      fill(&writer)
+      return [UInt8](UnsafeBufferPointer(rebasing: buffer[..<writer.length]))
     }
   }
 
-  private mutating func append(escaping text: TextBytes) {
-    guard text.contains(where: { $0 <= comma }) else { return self += text }
-    for byte in text {
-      let (high, low) = HexDigits.uppercase.digits(of: byte)
-      if byte <= comma { self += [comma, high, low] } else { append(byte) }
+  /// The memory of the next bytes, which the caller must fill.
+  @inline(__always)
+  mutating func next(_ count: Int) -> UnsafeMutableBufferPointer<UInt8> {
+    precondition(length + count <= buffer.count, "a part of a key has changed its text")
+    length += count
+    return UnsafeMutableBufferPointer(rebasing: buffer[length - count..<length])
+  }
+
+  mutating func append(_ text: String) {
+    var text = text
+    text.withUTF8 { _ = next($0.count).initialize(fromContentsOf: $0) }
+  }
+
+  mutating func append(escaping text: String) {
+    for byte in text.utf8 {
+      guard byte <= comma else {
+        next(1)[0] = byte
+        continue
+      }
+      let escape = next(3)
+      escape[0] = comma
+      (escape[1], escape[2]) = HexDigits.uppercase.digits(of: byte)
     }
+  }
+
+  mutating func endPart() {
+    let end = next(2)
+    end[0] = comma
+    end[1] = slash
   }
 }
 

@@ -15,28 +15,24 @@ public import AionModel
 public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceProtocol {
   /// Not for use outside this package.
   public private(set) var _untyped: Keyspace<Value>
-  private let encode: @Sendable (_ prefix: String, Key) -> [UInt8]
-  private let decoder: KeyDecoder
+  private let coder: KeyCoder
 
-  /// - Parameter decoder: For exactly the types of `Key`.
-  fileprivate init(
-    _ untyped: Keyspace<Value>, _ decoder: KeyDecoder,
-    encode: @escaping @Sendable (_ prefix: String, Key) -> [UInt8]
-  ) {
+  /// - Parameter coder: For exactly the types of `Key`.
+  fileprivate init(_ untyped: Keyspace<Value>, _ coder: KeyCoder) {
     _untyped = untyped
-    self.decoder = decoder
-    self.encode = encode
+    self.coder = coder
   }
 
   /// Not for use outside this package.
   public func _stored(_ key: Key) -> _StoredKey {
-    _StoredKey(key: MetadataKey(database: _untyped.database, bytes: encode(_untyped.prefix, key)))
+    let bytes = withUnsafePointer(to: key) { coder.bytes(of: $0, after: _untyped.prefix) }
+    return _StoredKey(key: MetadataKey(database: _untyped.database, bytes: bytes))
   }
 
   /// Not for use outside this package.
   public func _read(_ text: UnsafeBufferPointer<UInt8>, into key: UnsafeMutablePointer<Key>) -> Bool
   {
-    decoder.read(text, into: key)
+    coder.read(text, into: key)
   }
 
   /// The keys with this first part. Each is then named by its second part.
@@ -79,35 +75,27 @@ extension Keyspace {
   /// The same entries, with keys of this type. A key is stored as its `keyText`; after `within`,
   /// as a last part.
   public func keyed<A: KeyPart>(by _: A.Type) -> TypedKeyspace<A, Value> {
-    isWithinParts
-      ? TypedKeyspace(self, KeyDecoder(parts: A.self)) { [UInt8](prefix: $0, parts: [$1.keyText]) }
-      : TypedKeyspace(self, KeyDecoder(whole: A.self)) { [UInt8](prefix: $0, whole: $1.keyText) }
+    TypedKeyspace(self, isWithinParts ? KeyCoder(parts: A.self) : KeyCoder(whole: A.self))
   }
 
   /// The same entries, with keys of two parts. A key is stored as by `String(keyParts:)`.
   public func keyed<A: KeyPart, B: KeyPart>(
     by _: A.Type, _: B.Type
   ) -> TypedKeyspace<(A, B), Value> {
-    TypedKeyspace(self, KeyDecoder(parts: A.self, B.self)) {
-      [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText])
-    }
+    TypedKeyspace(self, KeyCoder(parts: A.self, B.self))
   }
 
   /// The same with three parts.
   public func keyed<A: KeyPart, B: KeyPart, C: KeyPart>(
     by _: A.Type, _: B.Type, _: C.Type
   ) -> TypedKeyspace<(A, B, C), Value> {
-    TypedKeyspace(self, KeyDecoder(parts: A.self, B.self, C.self)) {
-      [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText, $1.2.keyText])
-    }
+    TypedKeyspace(self, KeyCoder(parts: A.self, B.self, C.self))
   }
 
   /// The same with four parts.
   public func keyed<A: KeyPart, B: KeyPart, C: KeyPart, D: KeyPart>(
     by _: A.Type, _: B.Type, _: C.Type, _: D.Type
   ) -> TypedKeyspace<(A, B, C, D), Value> {
-    TypedKeyspace(self, KeyDecoder(parts: A.self, B.self, C.self, D.self)) {
-      [UInt8](prefix: $0, parts: [$1.0.keyText, $1.1.keyText, $1.2.keyText, $1.3.keyText])
-    }
+    TypedKeyspace(self, KeyCoder(parts: A.self, B.self, C.self, D.self))
   }
 }

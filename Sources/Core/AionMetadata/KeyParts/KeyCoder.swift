@@ -6,13 +6,13 @@ import AionModel
   import Foundation
 #endif
 
-/// Makes typed keys from their stored texts.
+/// Reads and writes the stored texts of typed keys.
 ///
 /// A key is one part or a tuple of parts, and the program's types are not known when this library
 /// is compiled. Generic code would look up and copy them for each key, which takes longer than to
-/// read its digits. So a decoder notes once where a tuple has each part, and writes the parts
-/// straight into the array of a listing.
-struct KeyDecoder: Sendable {
+/// read its digits. So a coder notes once where a tuple has each part, and uses the parts in
+/// place, such as in the array of a listing.
+struct KeyCoder: Sendable {
   private var parts: [(kind: PartKind, offset: Int)] = []
   /// False for a key that is stored whole, without escapes.
   private let isEscaped: Bool
@@ -27,6 +27,19 @@ struct KeyDecoder: Sendable {
     isEscaped = true
     var layout = TupleLayout()
     parts = types.map { (PartKind($0), $0.add(to: &layout)) }
+  }
+
+  /// The stored key, with its prefix.
+  func bytes(of key: UnsafeRawPointer, after prefix: String) -> [UInt8] {
+    let room = parts.reduce(0) {
+      $0 + KeyWriter.room(forPartOf: $1.kind.longestText(of: key + $1.offset))
+    }
+    return KeyWriter.key(after: prefix, ofAtMost: room) { writer in
+      for place in parts.indices {
+        if place > 0 { writer.endPart() }
+        parts[place].kind.write(key + parts[place].offset, to: &writer, escaping: isEscaped)
+      }
+    }
   }
 
   /// - Parameter key: Memory for one key, which is not initialized.
@@ -84,6 +97,36 @@ private struct PartKind {
       }
   }
 
+  func longestText(of part: UnsafeRawPointer) -> Int {
+    switch form {
+    case .int, .int64, .uint64, .uuid, .date: UUIDText.length
+    case .string: part.load(as: String.self).utf8.count
+    case .data: 2 * part.load(as: Data.self).count
+    case .other: type.keyText(at: part).utf8.count
+    }
+  }
+
+  func write(_ part: UnsafeRawPointer, to writer: inout KeyWriter, escaping: Bool) {
+    func write(_ number: Int128) {
+      let text = IntegerText(number)
+      text.write(to: writer.next(text.length))
+    }
+    func write(_ text: String) {
+      if escaping { writer.append(escaping: text) } else { writer.append(text) }
+    }
+    switch form {
+    case .string: write(part.load(as: String.self))
+    case .int: write(Int128(part.load(as: Int.self)))
+    case .int64: write(Int128(part.load(as: Int64.self)))
+    case .uint64: write(Int128(part.load(as: UInt64.self)))
+    case .uuid: UUIDText.write(part.load(as: UUID.self), to: writer.next(UUIDText.length))
+    case .date:
+      let text = DateText(part.load(as: Date.self))
+      text.write(to: writer.next(text.length))
+    case .data, .other: write(type.keyText(at: part))
+    }
+  }
+
   /// - Returns: False unless these bytes are the `keyText` of a value.
   func read(_ text: TextBytes, into part: UnsafeMutableRawPointer) -> Bool {
     switch form {
@@ -101,6 +144,10 @@ private struct PartKind {
 
 extension KeyPart {
   fileprivate static func add(to layout: inout TupleLayout) -> Int { layout.add(Self.self) }
+
+  fileprivate static func keyText(at part: UnsafeRawPointer) -> String {
+    part.assumingMemoryBound(to: Self.self).pointee.keyText
+  }
 
   fileprivate static func destroy(at part: UnsafeMutableRawPointer) {
     part.assumingMemoryBound(to: Self.self).deinitialize(count: 1)
