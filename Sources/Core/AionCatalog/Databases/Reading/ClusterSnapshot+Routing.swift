@@ -61,17 +61,19 @@ extension ClusterSnapshot {
       preconditionFailure("\(shard.key) has no leader: \(shard.placements)")
     }
     guard isLive(leader.node) else { throw .leaderDown(shard.key, leader: leader.node) }
-    try requireLiveQuorum(of: shard)
+    try requireLiveQuorum(of: shard, knowingLive: leader.node)
     return leader
   }
 
   /// - Throws: `quorumLost` unless more than half of the shard's voters are live.
-  package func requireLiveQuorum(of shard: ShardDescriptor) throws(ClusterError) {
-    var voters = 0
+  package func requireLiveQuorum(
+    of shard: ShardDescriptor, knowingLive known: NodeID? = nil
+  ) throws(ClusterError) {
+    let voters = shard.placements.count(where: \.role.isVoting)
     var live = 0
-    for placement in shard.placements where placement.role.isVoting {
-      voters += 1
-      if isLive(placement.node) { live += 1 }
+    // To look up a node takes longer than all the rest, so it stops at a majority.
+    for placement in shard.placements where placement.role.isVoting && live <= voters / 2 {
+      if placement.node == known || isLive(placement.node) { live += 1 }
     }
     guard live >= voters / 2 + 1 else {
       throw .quorumLost(shard.key, liveVoters: live, voters: voters)
