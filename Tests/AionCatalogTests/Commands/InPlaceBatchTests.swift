@@ -78,6 +78,21 @@ struct InPlaceBatchTests {
     #expect(refusals > 50, "seed \(seed)")
   }
 
+  @Test("A long batch that expects indexes runs in place, unless it has written such a key before")
+  func longBatch() throws {
+    var machine = try Machine.shop(with: .raiseFeatureLevel(to: 6))
+    let puts = (0..<100).map { Command.putMetadata([1, UInt8($0)], value: [], expecting: .zero) }
+    #expect(!machine.snapshot.mayRefuseHalfway(puts))
+    for repeated in [puts[0], puts[15], puts[16], puts[99]] {
+      #expect(machine.snapshot.mayRefuseHalfway(puts + [repeated]))
+    }
+    let applied = try machine.apply(puts[0])
+    let expecting = Command.putMetadata([1, 0], value: [], expecting: applied.index)
+    let others = Array(puts.dropFirst())
+    #expect(!machine.snapshot.mayRefuseHalfway(others + [expecting]))
+    #expect(machine.snapshot.mayRefuseHalfway(others + [.deleteMetadataPrefix([1]), expecting]))
+  }
+
   @Test("A write of a higher feature level takes back the writes before it")
   func level() throws {
     var machine = try Machine.shop(with: .raiseFeatureLevel(to: 4))

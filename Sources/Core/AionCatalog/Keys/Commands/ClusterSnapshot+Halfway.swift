@@ -1,10 +1,6 @@
 import AionModel
 
 extension ClusterSnapshot {
-  /// So many writes of a batch are compared with each other, to see whether one has changed the
-  /// index that a later one expects.
-  private static var mostComparedWrites: Int { 16 }
-
   /// False only if it is certain that no command is refused after another has changed the state.
   ///
   /// That is proven for conditions that are followed by writes of metadata, as a transaction makes
@@ -14,9 +10,11 @@ extension ClusterSnapshot {
     guard featureLevel >= CommandBatch.levels(of: commands).needed else { return true }
     let writes = commands.drop(while: \.isCondition)
     var growth = 0
+    var earlier = EarlierWrites(among: writes)
     for place in writes.indices {
+      earlier.end = place
       guard case .writes(let write) = writes[place].keys,
-        let length = provenGrowth(by: write, after: writes[..<place])
+        let length = provenGrowth(by: write, after: &earlier)
       else { return true }
       growth += length
     }
@@ -25,12 +23,15 @@ extension ClusterSnapshot {
   }
 
   /// The most that the write takes of the room; nil if it may be refused for another reason.
-  private func provenGrowth(by write: KeyWrite, after earlier: ArraySlice<Command>) -> Int? {
+  private func provenGrowth(by write: KeyWrite, after earlier: inout EarlierWrites) -> Int? {
     func growth(by put: PutMetadata) -> Int? {
-      (try? put.checkLengths()) != nil && accepts(put.target, after: earlier) ? put.length : nil
+      guard (try? put.checkLengths()) != nil, accepts(put.target, after: &earlier) else {
+        return nil
+      }
+      return put.length
     }
     func nothing(for key: MetadataKey, expecting index: LogIndex? = nil) -> Int? {
-      accepts(MetadataTarget(key: key, expected: index), after: earlier) ? 0 : nil
+      accepts(MetadataTarget(key: key, expected: index), after: &earlier) ? 0 : nil
     }
     switch write {
     case .put(let key, let value, let index), .putExpiring(let key, let value, let index, nil):
@@ -42,7 +43,7 @@ extension ClusterSnapshot {
     case .deleteAll(let prefix): return nothing(for: prefix)
     case .expire: return 0
     case .add(let addition):
-      guard isUntouched(addition.key, by: earlier),
+      guard !earlier.mayChange(addition.key),
         addition.expiry == nil || (try? addition.expiry?.checkForLog()) != nil,
         let sum = try? addition.sum(to: metadataValue(of: addition.key))
       else { return nil }
@@ -52,21 +53,47 @@ extension ClusterSnapshot {
     }
   }
 
-  private func isUntouched(_ key: MetadataKey, by earlier: ArraySlice<Command>) -> Bool {
-    earlier.count < Self.mostComparedWrites && !earlier.contains { $0.mayChange(key) }
-  }
-
-  private func accepts(_ target: MetadataTarget, after earlier: ArraySlice<Command>) -> Bool {
+  private func accepts(_ target: MetadataTarget, after earlier: inout EarlierWrites) -> Bool {
     let key = target.key
     guard (try? key.check(as: "key")) != nil, hasMetadata(in: key.database) else { return false }
     guard let expected = target.expected else { return true }
-    return isUntouched(key, by: earlier) && metadataIndex(of: key) == expected
+    return !earlier.mayChange(key) && metadataIndex(of: key) == expected
+  }
+}
+
+/// The writes of a batch before some place. One of them may have changed the index or the value
+/// that a later write expects.
+private struct EarlierWrites {
+  /// Up to this many are compared one by one. An import has thousands, whose keys are hashed.
+  private static var few: Int { 16 }
+
+  private let writes: ArraySlice<Command>
+  /// The place. It only grows.
+  var end: Int
+  /// The keys of the writes before `hashedEnd`. Nil stands for a write of several keys.
+  private var hashed: Set<MetadataKey?> = []
+  private var hashedEnd: Int
+
+  init(among writes: ArraySlice<Command>) {
+    self.writes = writes
+    end = writes.startIndex
+    hashedEnd = end
+  }
+
+  mutating func mayChange(_ key: MetadataKey) -> Bool {
+    guard end - writes.startIndex >= Self.few else {
+      return writes[..<end].contains { $0.onlyWrittenKey ?? key == key }
+    }
+    if hashed.isEmpty { hashed.reserveCapacity(writes.count) }
+    for write in writes[hashedEnd..<end] { hashed.insert(write.onlyWrittenKey) }
+    hashedEnd = end
+    return hashed.contains(key) || hashed.contains(nil)
   }
 }
 
 extension Command {
-  fileprivate func mayChange(_ key: MetadataKey) -> Bool {
-    guard case .writes(let write) = keys, case .key(let own) = write.span else { return true }
-    return key == own
+  fileprivate var onlyWrittenKey: MetadataKey? {
+    guard case .writes(let write) = keys, case .key(let key) = write.span else { return nil }
+    return key
   }
 }
