@@ -188,7 +188,7 @@ package final class SupervisorRuntime<Plane: SupervisedPlane>: Sendable {
   /// write wakes no task.
   private func followCatalog() async {
     while !Task.isCancelled {
-      let catalog = plane.snapshot()
+      let catalog = plane.snapshot().withoutKeys
       if !catalog.hostRecords.isEmpty {
         step(.newState)
         if (try? await plane.waitForEntry(at: catalog.applied.next)) != nil { continue }

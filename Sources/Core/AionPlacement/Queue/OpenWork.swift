@@ -60,7 +60,7 @@ struct OpenWork: Sendable {
       if let shard = state.shard(key) { examine(shard, by: &triage) }
     }
     seen = Seen(
-      state: state, stored: triage.stored, nodes: triage.nodes, sick: triage.sick,
+      state: state.withoutKeys, stored: triage.stored, nodes: triage.nodes, sick: triage.sick,
       caughtUp: caughtUp,
       overdue: triage.overdue)
     return exchange(&news, with: News())

@@ -69,7 +69,7 @@ package struct Supervisor: Sendable {
   /// What the leader knows beyond the catalog. Reports and passes work on a copy of it.
   package internal(set) var watch: ClusterWatch
   let settings: Settings
-  private(set) var state = ClusterSnapshot()
+  package private(set) var state = ClusterSnapshot()
   private(set) var now: Instant
   var output: Output
 
@@ -125,7 +125,7 @@ package struct Supervisor: Sendable {
   package mutating func step(
     _ input: Input, in newest: ClusterSnapshot, at time: Instant, wallTime: WallTime? = nil
   ) -> Output {
-    if newest.applied > state.applied || state.applied == .zero { state = newest }
+    if newest.applied > state.applied || state.applied == .zero { state = newest.withoutKeys }
     now = max(now, time)
     if let wallTime {
       calendar = calendar ?? SteadyClock(wallTime, at: now)

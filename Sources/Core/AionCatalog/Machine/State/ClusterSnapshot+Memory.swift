@@ -2,6 +2,16 @@ package import AionModel
 import AionWire
 
 extension ClusterSnapshot {
+  /// For a holder that keeps a state for its catalog. While a state has the keys, each write must
+  /// copy its leaf, and the old leaves stay in memory. The digest and the lengths still count them.
+  package var withoutKeys: ClusterSnapshot {
+    var state = self
+    state.metadataRecords = KeyTree()
+    state.hiddenKeys = KeyTree()
+    state.expiries = ExpiryTree()
+    return state
+  }
+
   /// About the memory that an earlier state keeps alive beside this one: the leaves of its trees
   /// that the two do not share, and the records that only it has.
   ///
