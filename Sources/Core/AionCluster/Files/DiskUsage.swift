@@ -16,7 +16,7 @@ public struct DiskUsage: Hashable, Sendable, Codable {
   /// Space that the process's user may still use.
   public var free: ByteCount
 
-  public init(used: ByteCount, free: ByteCount) {
+  package init(used: ByteCount, free: ByteCount) {
     self.used = used
     self.free = free
   }

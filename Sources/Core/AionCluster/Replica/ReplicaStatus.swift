@@ -12,27 +12,27 @@ public struct ReplicaStatus: Hashable, Sendable, Codable {
   /// The leader's view of each member, by ascending id, as of the last tick; empty on followers.
   package var progress: [RaftStatus.Member]
   /// Whether all founders know this member. Until then it neither votes nor acknowledges.
-  public var isIntroduced: Bool
+  package var isIntroduced: Bool
   /// Envelopes from non-members: from other clusters, and from directories that belong to no
   /// member.
-  public var refusedEnvelopes: Int
+  package var refusedEnvelopes: Int
   /// Envelopes that were dropped because the inbound queue was full.
-  public var droppedEnvelopes: Int
+  package var droppedEnvelopes: Int
   /// Snapshots received from the leader and installed.
-  public var installedSnapshots: Int
+  package var installedSnapshots: Int
   /// Elections that this member won.
-  public var wonElections: Int
+  package var wonElections: Int
   /// Other members whose disks have lost acknowledged data, until they are repaired.
-  public var recoveringMembers: Set<ReplicaID>
+  package var recoveringMembers: Set<ReplicaID>
   /// How long each member has lacked committed entries without receiving any; on the leader.
-  public var stalls: [ReplicaID: Duration]
+  package var stalls: [ReplicaID: Duration]
   /// The group's feature level.
   public var featureLevel: FeatureLevel
   /// The highest feature level that each member supports, by ascending id, as last reported.
   package var memberLevels: [MemberLevel]
   /// How long this member has handled no message and no write, because its disk does not answer or
   /// a large snapshot is being installed; nil while it works.
-  public var ownStall: Duration?
+  package var ownStall: Duration?
 }
 
 extension ReplicaStatus {

@@ -96,7 +96,7 @@ extension ReplicatedControlPlane {
   /// A member ID that was never used: above those of all present and former members, as of the last
   /// tick. `admit` does not use it. It chooses an ID when it proposes the entry, so that two
   /// processes that join at the same time get different ones.
-  public var unusedReplicaID: ReplicaID {
+  package var unusedReplicaID: ReplicaID {
     max(board.group.unusedID, ReplicaID(identity.replica.rawValue + 1))
   }
 

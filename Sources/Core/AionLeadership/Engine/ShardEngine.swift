@@ -94,7 +94,7 @@ public struct ShardElection: Hashable, Sendable, Codable {
   /// The committed voters, with the leader. A voter that is no longer named drops its copy.
   public var voters: [NodeID]
 
-  public init(term: UInt64, voters: [NodeID]) {
+  package init(term: UInt64, voters: [NodeID]) {
     self.term = term
     self.voters = voters
   }

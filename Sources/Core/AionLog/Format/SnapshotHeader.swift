@@ -28,13 +28,13 @@ public struct SnapshotDescription: Hashable, Sendable {
     public var name: String
     public var count: Int
 
-    public init(_ name: String, _ count: Int) {
+    package init(_ name: String, _ count: Int) {
       self.name = name
       self.count = count
     }
   }
 
-  public init(
+  package init(
     metadata: SnapshotMetadata, catalogVersion: CatalogVersion, counts: [RecordCount] = [],
     createdAt: WallTime = .epoch
   ) {

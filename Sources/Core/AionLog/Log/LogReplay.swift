@@ -37,7 +37,7 @@ public struct LogProgress: Hashable, Sendable {
   public var segment: Int
   public var segments: Int
 
-  public init(last: LogIndex, segment: Int, segments: Int) {
+  package init(last: LogIndex, segment: Int, segments: Int) {
     self.last = last
     self.segment = segment
     self.segments = segments

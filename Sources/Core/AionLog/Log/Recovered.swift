@@ -43,9 +43,9 @@ public struct RecoveryReport: Hashable, Sendable {
   public var segments = 0
   public var batches = 0
   public var entries = 0
-  public var unpackedBytes = ByteCount.zero
+  package var unpackedBytes = ByteCount.zero
 
-  public init() {}
+  package init() {}
 }
 
 /// Collects the content of a directory from the events of a scan.

@@ -29,7 +29,7 @@ public struct FileError: Error, Hashable, Sendable, CustomStringConvertible {
   public var operation: Operation
   public var path: String
 
-  public init(_ kind: Kind, _ operation: Operation, path: String) {
+  package init(_ kind: Kind, _ operation: Operation, path: String) {
     self.kind = kind
     self.operation = operation
     self.path = path

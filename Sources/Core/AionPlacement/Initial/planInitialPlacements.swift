@@ -93,7 +93,7 @@ public struct InitialPlacementPlan: Hashable, Sendable, Codable, CustomStringCon
   public var shard: ShardDescriptor
   public var reason: InitialPlacementReason
 
-  public init(shard: ShardDescriptor, reason: InitialPlacementReason) {
+  package init(shard: ShardDescriptor, reason: InitialPlacementReason) {
     self.shard = shard
     self.reason = reason
   }

@@ -107,7 +107,7 @@ public struct LeadershipTransferOutcome: Hashable, Sendable, Codable, CustomStri
   public let plan: LeadershipTransferPlan
   public let status: LeadershipTransferStatus
 
-  public init(plan: LeadershipTransferPlan, status: LeadershipTransferStatus) {
+  package init(plan: LeadershipTransferPlan, status: LeadershipTransferStatus) {
     self.plan = plan
     self.status = status
   }

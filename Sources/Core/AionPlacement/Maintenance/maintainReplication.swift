@@ -55,7 +55,7 @@ public struct ReplicationMaintenanceOutcome: Hashable, Sendable, Codable, Custom
   public internal(set) var replicaMoves: [ReplicaRepairOutcome] = []
   public internal(set) var transfers: [LeadershipTransferOutcome] = []
 
-  public init() {}
+  package init() {}
 
   /// Whether nothing was planned.
   public var isEmpty: Bool {

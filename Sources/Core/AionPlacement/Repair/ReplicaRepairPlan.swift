@@ -219,7 +219,7 @@ public struct ReplicaRepairOutcome: Hashable, Sendable, Codable, CustomStringCon
   public let plan: ReplicaRepairPlan
   public let status: ReplicaRepairStatus
 
-  public init(plan: ReplicaRepairPlan, status: ReplicaRepairStatus) {
+  package init(plan: ReplicaRepairPlan, status: ReplicaRepairStatus) {
     self.plan = plan
     self.status = status
   }

@@ -9,7 +9,7 @@ public struct SnapshotMetadata: Hashable, Sendable {
   public var membership: Membership
 
   @inlinable
-  public init(position: LogPosition, membership: Membership) {
+  package init(position: LogPosition, membership: Membership) {
     self.position = position
     self.membership = membership
   }

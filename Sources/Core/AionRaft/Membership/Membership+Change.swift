@@ -76,7 +76,7 @@ extension Membership {
 
 extension Membership {
   /// Voters of either majority, in ascending order.
-  public var allVoters: [ReplicaID] {
+  package var allVoters: [ReplicaID] {
     guard isJoint else { return voters }
     var all = voters
     for voter in outgoingVoters { all.insertInOrder(voter) }

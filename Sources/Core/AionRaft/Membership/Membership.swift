@@ -7,13 +7,13 @@ public struct Membership: Hashable, Sendable, Codable {
   /// The voters, in ascending order; of the incoming configuration while joint.
   public var voters: [ReplicaID]
   /// The voters of the outgoing configuration, in ascending order; empty unless joint.
-  public var outgoingVoters: [ReplicaID]
+  package var outgoingVoters: [ReplicaID]
   /// Members that receive the log and do not vote, in ascending order.
   public var learners: [ReplicaID]
   /// Outgoing voters that become learners when the joint configuration is left.
-  public var stagedLearners: [ReplicaID]
+  package var stagedLearners: [ReplicaID]
   /// Whether the leader leaves the joint configuration automatically.
-  public var leavesAutomatically: Bool
+  package var leavesAutomatically: Bool
 
   public init(
     voters: [ReplicaID] = [], outgoingVoters: [ReplicaID] = [], learners: [ReplicaID] = [],
@@ -26,7 +26,7 @@ public struct Membership: Hashable, Sendable, Codable {
     self.leavesAutomatically = leavesAutomatically
   }
 
-  public var isJoint: Bool { !outgoingVoters.isEmpty }
+  package var isJoint: Bool { !outgoingVoters.isEmpty }
 
   /// Whether the group has no other member, not even a learner.
   package func hasOnly(_ member: ReplicaID) -> Bool {

@@ -29,10 +29,10 @@ public final class CachedControlPlane: ControlPlane, ClusterCatalog, TxnCoordina
     /// Changes that were applied to the local copy.
     public var changes = 0
     /// How often the connection was lost, or a member refused to be followed.
-    public var interruptions = 0
+    package var interruptions = 0
     /// Changes with another result here than on the member. After each the complete state is
     /// fetched again. There should never be one.
-    public var divergences = 0
+    package var divergences = 0
   }
 
   /// Where writes go.

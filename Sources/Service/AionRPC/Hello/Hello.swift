@@ -177,7 +177,7 @@ public struct ProtocolVersion: Identity, Strideable {
   public init(rawValue: UInt32) { self.rawValue = rawValue }
 
   /// The versions that this release supports.
-  public static let supported: ClosedRange<ProtocolVersion> = 1...1
+  package static let supported: ClosedRange<ProtocolVersion> = 1...1
 
   // Declared here because `Identity` and `Strideable` both provide one.
   @inlinable

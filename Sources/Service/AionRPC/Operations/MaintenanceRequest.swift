@@ -40,7 +40,7 @@ public struct MaintenanceStep: Hashable, Sendable, Codable {
   /// The outcome in words; `planned` in a dry run.
   public var status: String
 
-  public init(kind: String, plan: String, status: String) {
+  package init(kind: String, plan: String, status: String) {
     self.kind = kind
     self.plan = plan
     self.status = status

@@ -17,7 +17,7 @@ extension ServiceStatus {
     /// The receivers' reports of their position.
     public var statusUpdates: UInt64
 
-    public init(
+    package init(
       started: UInt64 = 0, succeeded: UInt64 = 0, failed: UInt64 = 0, reconnects: UInt64 = 0,
       bytes: UInt64 = 0, statusUpdates: UInt64 = 0
     ) {
@@ -41,7 +41,7 @@ extension ServiceStatus {
     /// Whether learners on the node may become voters.
     public var isCaughtUp: Bool
 
-    public init(node: NodeID, state: String, lag: UInt64?, isCaughtUp: Bool) {
+    package init(node: NodeID, state: String, lag: UInt64?, isCaughtUp: Bool) {
       self.node = node
       self.state = state
       self.lag = lag
@@ -59,7 +59,7 @@ extension ServiceStatus {
     /// Counters of their streams while the member was the leader.
     public var streams: Streams
 
-    public init(problem: String? = nil, standbys: [Standby] = [], streams: Streams = Streams()) {
+    package init(problem: String? = nil, standbys: [Standby] = [], streams: Streams = Streams()) {
       self.problem = problem
       self.standbys = standbys
       self.streams = streams

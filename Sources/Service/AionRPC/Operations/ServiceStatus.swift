@@ -22,7 +22,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
     /// The highest feature level that it knows; nil while it does not answer.
     public var knownLevel: FeatureLevel?
 
-    public init(peer: PeerIdentity, votes: Bool, matched: LogIndex? = nil) {
+    package init(peer: PeerIdentity, votes: Bool, matched: LogIndex? = nil) {
       self.peer = peer
       self.votes = votes
       self.matched = matched
@@ -45,7 +45,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
     /// Whether the node cannot become empty before somebody removes the obstacle.
     public var isBlocked: Bool { obstacle != nil && !isManual }
 
-    public init(node: NodeID, replicasLeft: Int, obstacle: String? = nil) {
+    package init(node: NodeID, replicasLeft: Int, obstacle: String? = nil) {
       self.node = node
       self.replicasLeft = replicasLeft
       self.obstacle = obstacle
@@ -60,7 +60,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
     /// The attributes that it lacks, as `key=value`, separated by commas.
     public var missing: String
 
-    public init(node: NodeID, voters: Int, missing: String) {
+    package init(node: NodeID, voters: Int, missing: String) {
       self.node = node
       self.voters = voters
       self.missing = missing
@@ -152,7 +152,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
       && members.filter(\.votes).map(\.peer.replica) == [replica.replica]
   }
 
-  public init(cluster: ClusterID, replica: PeerIdentity, role: Role) {
+  package init(cluster: ClusterID, replica: PeerIdentity, role: Role) {
     self.cluster = cluster
     self.replica = replica
     self.role = role

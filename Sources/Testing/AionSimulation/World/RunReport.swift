@@ -16,11 +16,11 @@ public struct RunReport: Hashable, Sendable {
   /// The highest log index that was committed.
   public var committed: LogIndex
   /// The number of terms that had a leader.
-  public var terms: Int
+  package var terms: Int
   /// The number of members that the group has ever had.
   public var replicas: Int
   /// The number of messages that members sent.
-  public var envelopes: Int
+  package var envelopes: Int
   /// How often each fault and each rare case occurred.
   package var coverage: CoverageMarks
 

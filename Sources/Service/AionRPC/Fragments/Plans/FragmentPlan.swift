@@ -29,7 +29,7 @@ public struct FragmentName: Hashable, Sendable, CustomStringConvertible {
   public var query: QueryID
   public var fragment: FragmentID
 
-  public init(query: QueryID, fragment: FragmentID) {
+  package init(query: QueryID, fragment: FragmentID) {
     self.query = query
     self.fragment = fragment
   }

@@ -48,15 +48,15 @@ public final class FragmentServer: Sendable {
     /// Fragments that are here now, waiting for the catalog or executed.
     public var running = 0
     /// The size of their plans.
-    public var planBytes = ByteCount.zero
+    package var planBytes = ByteCount.zero
     /// Fragments that the engine was given.
-    public var begun = 0
+    package var begun = 0
     /// Fragments that the engine completed.
     public var done = 0
     /// Refused because their plan did not hold, or the node did not catch up.
-    public var outOfStep = 0
+    package var outOfStep = 0
     /// Refused because there were too many.
-    public var turnedAway = 0
+    package var turnedAway = 0
     /// Fragments that were cancelled, or whose time was over.
     public var cancelled = 0
     /// Refused for other reasons, by the engine for one.
