@@ -249,7 +249,7 @@ let development: [Target] = [
       "AionPostgres", "AionOutput", "AionServer", "ClusterRig", "aiond", argumentParser, nioCore,
       nioSSL,
       "AionText", "AionLeadership", "HostsRig", "StoreRig", "StoreEngine", "StoreService",
-      "CSQLite", "aionctl",
+      "CSQLite", "aionctl", "AionInspection",
     ]),
 ]
 

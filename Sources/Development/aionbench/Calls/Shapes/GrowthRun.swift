@@ -1,4 +1,5 @@
 import AionCluster
+import AionInspection
 import AionOutput
 import ArgumentParser
 import Foundation
@@ -13,11 +14,15 @@ struct GrowthRun: AsyncParsableCommand {
 
   /// In the order of their runs. A case that adds no keys uses the directory of the one before.
   enum Case: String, CaseIterable, ExpressibleByArgument {
-    case load, closed, compacted, deleted, expiring, moves
+    case load, history, closed, compacted, observed, deleted, expiring, moves, inMemory, crashes
 
     var rows: [String] {
       switch self {
       case .load: ["memory after loading, MiB", "close after loading, ms"]
+      case .history: ["DirectoryReader gives all changes, ms"]
+      case .observed: ["an observer's first listing, ms", "a put until it is observed, µs"]
+      case .inMemory: ["loading and listing an InMemoryControlPlane, ms"]
+      case .crashes: ["a CrashTest of two puts beside a hundredth of the keys, ms"]
       case .closed:
         ["opening after that close, ms", "its memory, MiB", "close after only reading, ms"]
       case .compacted: ["opening after a compaction, ms", "its memory, MiB"]
@@ -35,6 +40,29 @@ struct GrowthRun: AsyncParsableCommand {
   private var numbers: TypedKeyspace<Int, Int> { Keyspace<Int>("number/").keyed(by: Int.self) }
 
   func run() async throws {
+    let start = ContinuousClock.now
+    switch `case` {
+    case .history:
+      var changes = 0
+      for _ in try DirectoryReader(at: folder + "/store").changes(in: numbers) { changes += 1 }
+      guard changes == count else { throw BenchmarkFailure("\(changes) changes were read") }
+    case .inMemory:
+      let store = InMemoryControlPlane()
+      try await load(count, into: store)
+      guard try await store.list(numbers, limit: .max).count == count else {
+        throw BenchmarkFailure("keys are lost")
+      }
+    case .crashes:
+      try await CrashTest().run(
+        preparing: { try await load(count / 100, into: $0) },
+        { for key in 0..<2 { try await $0.put(-1, at: key, in: numbers) } },
+        check: { store, _ in _ = try await store.list(numbers, limit: .max) })
+    default: return try await runOnStore()
+    }
+    StandardOutput.print(try [(ContinuousClock.now - start).seconds * 1e3].jsonText())
+  }
+
+  private func runOnStore() async throws {
     let before = try MemoryUse.resident().bytes
     func mebibytes() throws -> Double {
       Double(try MemoryUse.resident().bytes - before) / 1_048_576
@@ -45,7 +73,7 @@ struct GrowthRun: AsyncParsableCommand {
     var figures = [(ContinuousClock.now - start).seconds * 1e3, try mebibytes()]
     switch `case` {
     case .load, .expiring:
-      try await load(into: store, ttl: `case` == .load ? nil : .seconds(3_600))
+      try await load(count, into: store, ttl: `case` == .load ? nil : .seconds(3_600))
       try await settle()
       figures = [try mebibytes()]
     case .closed, .compacted:
@@ -54,6 +82,8 @@ struct GrowthRun: AsyncParsableCommand {
       try await store.deleteAll(from: numbers, after: count / 100)
       try await settle()
       figures = [try mebibytes()]
+    case .observed: figures = try await observe(store)
+    case .history, .inMemory, .crashes: preconditionFailure("\(`case`) opens no store here")
     case .moves: figures = [try await moves(in: store).seconds * 1e3]
     }
     figures.append(await ContinuousClock().measure { await store.close() }.seconds * 1e3)
@@ -63,7 +93,21 @@ struct GrowthRun: AsyncParsableCommand {
     StandardOutput.print(try Array(figures.prefix(`case`.rows.count)).jsonText())
   }
 
-  private func load(into store: DurableControlPlane, ttl: Duration?) async throws {
+  private func observe(_ store: DurableControlPlane) async throws -> [Double] {
+    var states = store.observe(numbers).makeAsyncIterator()
+    let first = try await ContinuousClock().measure { _ = try await states.next() }
+    let puts = try await ContinuousClock().measure {
+      for key in 0..<100 {
+        try await store.put(-1, at: key * (count / 100), in: numbers)
+        _ = try await states.next()
+      }
+    }
+    return [first.seconds * 1e3, puts.seconds * 1e4]
+  }
+
+  private func load(
+    _ count: Int, into store: some CommandProposer, ttl: Duration? = nil
+  ) async throws {
     try await store.setMetadataRoom(Limits.largestMetadataRoom)
     for first in stride(from: 0, to: count, by: 1_000) {
       try await store.atomically { edit in
