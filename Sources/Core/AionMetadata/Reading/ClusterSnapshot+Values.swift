@@ -30,8 +30,10 @@ extension ClusterSnapshot {
     _ keyspace: Space, after: Space.KeyArgument? = nil, before: Space.KeyArgument? = nil,
     reversed: Bool = false, limit: Int = .max
   ) throws(ClusterError) -> [Space.Entry] {
-    try keyspace.entries(after: after, before: before, reversed: reversed, limit: limit)
-      .collect(from: self)
+    try keyspace.entries(
+      in: keyspace.range(after: after, before: before), reversed: reversed, limit: limit
+    )
+    .collect(from: self)
   }
 
   /// As `list(_:after:before:reversed:limit:)`, without decoding the values.
@@ -39,8 +41,10 @@ extension ClusterSnapshot {
     _ keyspace: Space, after: Space.KeyArgument? = nil, before: Space.KeyArgument? = nil,
     reversed: Bool = false, limit: Int = .max
   ) throws(ClusterError) -> [Space.Key] {
-    try keyspace.keys(after: after, before: before, reversed: reversed, limit: limit)
-      .collect(from: self)
+    try keyspace.keys(
+      in: keyspace.range(after: after, before: before), reversed: reversed, limit: limit
+    )
+    .collect(from: self)
   }
 
   /// The number of keys above `after` and below `before`. It reads none of them.

@@ -56,7 +56,8 @@ extension KeyReader {
     reversed: Bool = false, limit: Int = .max
   ) async throws(ClusterError) -> [Space.Entry] {
     try await source.collect(
-      keyspace.entries(after: after, before: before, reversed: reversed, limit: limit),
+      keyspace.entries(
+        in: keyspace.range(after: after, before: before), reversed: reversed, limit: limit),
       readAs: Space.Value.self)
   }
 
@@ -67,7 +68,9 @@ extension KeyReader {
     reversed: Bool = false, limit: Int = .max
   ) async throws(ClusterError) -> [Space.Key] {
     try await source.collect(
-      keyspace.keys(after: after, before: before, reversed: reversed, limit: limit), readAs: nil)
+      keyspace.keys(
+        in: keyspace.range(after: after, before: before), reversed: reversed, limit: limit),
+      readAs: nil)
   }
 
   /// The number of keys above `after` and below `before`. It reads none of them. A transaction's

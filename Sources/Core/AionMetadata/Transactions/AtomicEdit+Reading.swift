@@ -53,7 +53,7 @@ extension AtomicEdit: KeySource {
   }
 
   /// Before a listing or a count: the draft cannot show a sum until it has read that key.
-  nonisolated(nonsending) private func resolveAdditions(
+  nonisolated(nonsending) func resolveAdditions(
     in range: MetadataRange
   ) async throws(ClusterError) {
     let keys = try step { $0.keysWithAdditions(in: range) }
@@ -120,7 +120,7 @@ extension AtomicEdit: KeySource {
     }
   }
 
-  nonisolated(nonsending) private func read<Found: Sendable>(
+  nonisolated(nonsending) func read<Found: Sendable>(
     _ subject: CheckedRead.Subject, madeBy creation: Command? = nil,
     noting note: (inout TransactionDraft, CheckedRead.Answer) throws(ClusterError) -> Found
   ) async throws(ClusterError) -> Found {

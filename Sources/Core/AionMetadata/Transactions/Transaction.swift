@@ -51,13 +51,18 @@ final class Transaction {
       let attempt = Attempt(on: source)
       let outcome = await outcome(of: body, in: attempt)
       let (draft, ofEdit) = await attempt.finish()
-      if faults.take()?.repeatsClosure(writing: draft.batch) == true { continue }
+      if faults.take()?.repeatsClosure(writing: draft.batch) == true {
+        Picks.release(draft.picks, afterConflict: false)
+        continue
+      }
       let hasReturned = if case .success = outcome { true } else { false }
       // The closure may have caught the error of its edit.
       let failure: ClusterError? =
         if let ofEdit { ofEdit } else { await conclude(draft, commits: hasReturned) }
+      let isConflict = failure.map { Refusals.conditionFailed ~= $0 } == true
+      Picks.release(draft.picks, afterConflict: isConflict)
       guard let failure else { return try outcome.get() }
-      guard Refusals.conditionFailed ~= failure else {
+      guard isConflict else {
         // In an outage, release all transactions that wait behind this one. Otherwise each would
         // begin only when the one before it has timed out.
         if failure.isTemporary { turn?.end(withSuccessors: true) }

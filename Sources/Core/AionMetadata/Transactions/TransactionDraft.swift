@@ -28,6 +28,7 @@ struct TransactionDraft {
 
   private(set) var writes = OwnWrites()
   var readValues = ReadValues()
+  var picks: [Picks.Pick] = []
   /// A nil value stands for a key without one.
   private var fetched = OrderedTree<MetadataKey, [UInt8]?>()
   /// The additions to keys whose values are not known. A read of such a key turns them into a
@@ -137,6 +138,12 @@ extension TransactionDraft {
   mutating func note(held entry: MetadataEntry?, at key: MetadataKey) throws(ClusterError) {
     if entry?.expiry != nil { expiring.insert(key) }
     try note(entry, at: key, checkedBy: StateCondition(.key(key, index: entry?.index ?? .zero)))
+  }
+
+  /// For a listing of which the commit checks only the entry that is picked.
+  mutating func noteWithoutChecking(_ answer: CheckedRead.Answer) throws(ClusterError) {
+    noteState(of: answer)
+    if let condition = answer.condition { try add(condition) }
   }
 
   private mutating func noteState(of answer: CheckedRead.Answer) {
@@ -345,10 +352,12 @@ extension TransactionDraft {
   }
 
   /// Claims on all that the attempt has read. The next attempt holds them while its closure runs.
+  /// It will pick other keys, so it need not wait for the picked ones.
   var readClaims: Turn.Claims {
-    Turn.Claims(
-      keys: fetched.elements.map(\.key), ranges: readRanges, hasCatalog: !reads.steps.isEmpty,
-      writes: writes)
+    let picked = Set(picks.map(\.key))
+    return Turn.Claims(
+      keys: fetched.elements.map(\.key).filter { !picked.contains($0) }, ranges: readRanges,
+      hasCatalog: !reads.steps.isEmpty, writes: writes)
   }
 
   /// Claims on what the attempt has both read and written. If two transactions share such a key,

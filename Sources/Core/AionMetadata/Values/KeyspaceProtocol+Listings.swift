@@ -10,10 +10,9 @@ extension KeyspaceProtocol {
   }
 
   func entries(
-    after: KeyArgument?, before: KeyArgument?, reversed: Bool, limit: Int
+    in range: MetadataRange, reversed: Bool = false, limit: Int
   ) throws(ClusterError) -> RangeListing<Entry> {
-    var query = RangeQuery(
-      try range(after: after, before: before), isReversed: reversed, limit: try checked(limit))
+    var query = RangeQuery(range, isReversed: reversed, limit: try checked(limit))
     query.overdueRule = _untyped.overdueRule
     return listing(of: query)
   }
@@ -63,11 +62,10 @@ extension KeyspaceProtocol {
   }
 
   func keys(
-    after: KeyArgument?, before: KeyArgument?, reversed: Bool, limit: Int
+    in range: MetadataRange, reversed: Bool, limit: Int
   ) throws(ClusterError) -> RangeListing<Key> {
     var query = RangeQuery(
-      try range(after: after, before: before), isReversed: reversed, limit: try checked(limit),
-      omitsValues: true)
+      range, isReversed: reversed, limit: try checked(limit), omitsValues: true)
     query.overdueRule = _untyped.overdueRule
     return RangeListing(of: query) { run, keys, limit throws(ClusterError) in
       let start = _untyped.prefix.utf8.count
