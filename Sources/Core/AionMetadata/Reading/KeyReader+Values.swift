@@ -81,7 +81,7 @@ extension KeyReader {
     try await source.count(in: keyspace.range(after: after, before: before))
   }
 
-  private var source: any KeySource {
+  var source: any KeySource {
     switch _keys.way {
     case .source(let source): source
     case .plane(let plane): PlaneKeys(plane: plane)

@@ -8,9 +8,12 @@ extension KeyspaceProtocol {
     guard after != nil || before != nil else {
       return .deleteMetadataPrefix(prefix.bytes, in: prefix.database)
     }
-    let range = try range(after: after, before: before)
-    return .deleteMetadataRange(from: range.start, before: range.end, in: range.database)
+    return try range(after: after, before: before).deletion
   }
+}
+
+extension MetadataRange {
+  var deletion: Command { .deleteMetadataRange(from: start, before: end, in: database) }
 }
 
 extension KeyspaceProtocol where Value == Int {
