@@ -24,7 +24,7 @@ struct TransactionDraft {
   /// the catalog is inserted there, because another task may have added writes since.
   private var placeOfRead = (command: 0, step: 0)
   /// At least the length of the encoded batch.
-  private var length = Self.reserve
+  private(set) var length = Self.reserve
 
   private(set) var writes = OwnWrites()
   var readValues = ReadValues()
