@@ -19,7 +19,7 @@ struct TransactionDraft {
   /// versions to be unchanged.
   private(set) var catalog: VersionPair?
   /// The writes, and the reads of the catalog between them.
-  private var commands: [Command] = []
+  private(set) var commands: [Command] = []
   /// How many commands and steps there were when the last read began. The condition of a read of
   /// the catalog is inserted there, because another task may have added writes since.
   private var placeOfRead = (command: 0, step: 0)
