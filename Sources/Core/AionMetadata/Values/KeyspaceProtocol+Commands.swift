@@ -1,5 +1,5 @@
 import AionCatalog
-import AionModel
+public import AionModel
 
 extension KeyspaceProtocol {
   /// Without bounds it is the deletion of a prefix, which needs no more than feature level 6.
@@ -33,5 +33,18 @@ extension KeyExpiry {
     guard let ttl else { return nil }
     self = .after(ttl)
     try checkTTL()
+  }
+}
+
+extension Refusals {
+  /// A pattern for `boundPassed` of one counter, for a transaction that adds to several.
+  ///
+  ///     do { … } catch Refusals.boundPassed(at: customer, in: orders) { … }
+  public static func boundPassed<Space: KeyspaceProtocol>(
+    at key: Space.KeyArgument, in keyspace: Space
+  ) -> NamedRefusal<String> where Space.Value == Int {
+    // The text is stored in sessions, so it never changes.
+    let beginning = "\(keyspace.storedKey(key).words) would become "
+    return NamedRefusal(boundPassed.sqlState, beginning: beginning) { $0 }
   }
 }
