@@ -40,10 +40,13 @@ extension CommandProposer {
   /// deleted, and then put back with its old value.
   ///
   ///     for try await all in plane.observeNewest(tenants) { await render(all) }
+  ///
+  /// - Parameter limit: Each element has only the first entries, and only those are decoded. So a
+  ///   worker can wait for a job with `limit: 1`, however long its queue is.
   public func observeNewest<Space: KeyspaceProtocol>(
-    _ keyspace: Space
+    _ keyspace: Space, limit: Int? = nil
   ) -> some AsyncSequence<[(key: Space.Key, value: Space.Value)], ClusterError> & Sendable {
-    KeyspaceObservation(of: keyspace, on: self, skipsOlderStates: true)
+    KeyspaceObservation(of: keyspace, on: self, skipsOlderStates: true, limit: limit)
   }
 
   /// The same for the value of one key, which is nil while the key does not exist.

@@ -14,6 +14,8 @@ struct KeyspaceObservation<Space: KeyspaceProtocol>: AsyncSequence, AsyncIterato
   private let keyspace: Space
   private let plane: any CommandProposer
   private let skipsOlderStates: Bool
+  /// With a limit, each update decodes the first entries anew, and `stored` has the invalid ones.
+  private let limit: Int?
   /// Nil after the end, and after an error.
   private var follower: MetadataFollower?
   /// Set at the first element if older states are skipped. It then reads the changes in a task of
@@ -29,12 +31,14 @@ struct KeyspaceObservation<Space: KeyspaceProtocol>: AsyncSequence, AsyncIterato
   /// - Parameter key: Nil for all keys.
   init(
     of keyspace: Space, at key: MetadataKey? = nil, on plane: some CommandProposer,
-    skipsOlderStates: Bool = false
+    skipsOlderStates: Bool = false, limit: Int? = nil
   ) {
+    self.limit = limit
     self.keyspace = keyspace
     self.plane = plane
     self.skipsOlderStates = skipsOlderStates
     do throws(ClusterError) {
+      _ = try keyspace.checked(limit ?? 0)
       let query =
         if let key { MetadataQuery(key: key) } else {
           MetadataQuery(prefix: try keyspace._untyped.storedPrefix())
@@ -52,6 +56,7 @@ struct KeyspaceObservation<Space: KeyspaceProtocol>: AsyncSequence, AsyncIterato
     try await plane.refuseInTransactionOfCluster("an observer")
     do throws(ClusterError) {
       while let update = try await nextUpdate() {
+        if let limit { return try first(limit, after: update) }
         switch update {
         case .all(let listed): try replace(by: listed)
         case .edits(let edits, let index): guard try apply(edits, at: index) else { continue }
@@ -74,6 +79,20 @@ struct KeyspaceObservation<Space: KeyspaceProtocol>: AsyncSequence, AsyncIterato
       newest = NewestUpdates(of: follower, in: keyspace._untyped.database)
     }
     return try await newest?.next()
+  }
+
+  private mutating func first(
+    _ limit: Int, after update: MetadataFollower.Update
+  ) throws(ClusterError) -> [Entry] {
+    stored.apply(update, in: keyspace._untyped.database)
+    var first: [Entry] = []
+    var rest = stored.elements.makeIterator()
+    while first.count < limit, let (key, written) = rest.next() {
+      if let entry = try keyspace.entry(key: key.bytes, value: written.value) {
+        first.append(entry)
+      }
+    }
+    return first
   }
 
   private mutating func replace(by listed: MetadataFollower.Entries) throws(ClusterError) {

@@ -75,7 +75,7 @@ extension KeyspaceProtocol {
     }
   }
 
-  private func checked(_ limit: Int) throws(ClusterError) -> Int {
+  func checked(_ limit: Int) throws(ClusterError) -> Int {
     guard limit >= 0 else { throw Refusals.invalidArgument("the limit of a listing is \(limit)") }
     return limit
   }

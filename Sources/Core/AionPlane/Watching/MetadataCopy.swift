@@ -9,11 +9,7 @@ package struct MetadataCopy: Sendable {
   package init(in database: DatabaseID) { self.database = database }
 
   package mutating func apply(_ update: MetadataFollower.Update) {
-    switch update {
-    case .all(let listed): entries = listed
-    case .edits(let edits, let index):
-      for edit in edits { entries.set(edit.key, in: database, to: edit.value, at: index) }
-    }
+    entries.apply(update, in: database)
   }
 
   /// In the order of their keys. A key that was written again counts, also with its old value: it

@@ -294,6 +294,14 @@ extension MetadataFollower.Entries: ListingStore {
 
   package mutating func finish(with changes: ListingChanges) { changes.apply(to: &self) }
 
+  package mutating func apply(_ update: MetadataFollower.Update, in database: DatabaseID) {
+    switch update {
+    case .all(let listed): self = listed
+    case .edits(let edits, let index):
+      for edit in edits { set(edit.key, in: database, to: edit.value, at: index) }
+    }
+  }
+
   /// - Parameter value: Nil deletes the key.
   package mutating func set(
     _ key: [UInt8], in database: DatabaseID, to value: [UInt8]?, at index: LogIndex
