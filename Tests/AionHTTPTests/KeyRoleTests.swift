@@ -130,6 +130,7 @@ struct KeyRoleTests {
       "putMetadata", "deleteMetadata", "deleteMetadataPrefix", "checkMetadata",
       "checkMetadataPrefix", "checkMetadataRange", "applyBatch", "getStatus", "addToMetadata",
       "renewMetadata", "deleteMetadataRange", "reserveNumbers", "getManyMetadata", "watchMetadata",
+      "listIndexes", "listIndexRows", "buildIndex", "dropIndex",
     ]
     try await withBilling { servers, _ in
       let web = try WebClient(servers[0]).with("Authorization", "Bearer bill")
@@ -163,6 +164,8 @@ struct KeyRoleTests {
       ("POST /v1/metadata-reads", "{'keys':['billing/c','Pc','plans/gold']}"),
       ("DELETE /v1/metadata-range?from=Pa&before=Pz", nil),
       ("POST /v1/sequences/Pids/reserve", "{}"),
+      ("POST /v1/indexes", "{'prefix':'Pi/','by':'n'}"), ("GET /v1/indexes?prefix=P", nil),
+      ("GET /v1/index-rows?prefix=Pi/&by=n", nil), ("DELETE /v1/indexes?prefix=Pi/&by=n", nil),
     ]
     try await withBilling(members: 3) { servers, _ in
       let web = try WebClient(servers[2]).with("Authorization", "Bearer bill")

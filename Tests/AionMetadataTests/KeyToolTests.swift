@@ -26,6 +26,28 @@ final class KeyToolTests {
     }
   }
 
+  @Test("An index is created, read and dropped")
+  func index() async throws {
+    try await members.withServer { server in
+      for (key, number) in [("a", 30), ("b", 4), ("c", 200), ("d", 4)] {
+        try await server.metadata(#"put j/\#(key) {"s":"new","n":\#(number)}"#)
+      }
+      #expect(try await server.metadata("list j/ --by s,n", exiting: 1).contains("index create"))
+      let refusal = try await server.metadata("index create j/ --by n --unique", exiting: 1)
+      #expect(refusal.contains(#""j/b" and metadata "j/d""#))
+      try await server.metadata("index create j/ --by s,n")
+      let indexes = try await server.metadata("index list --json")
+      #expect(indexes.contains(#"{"prefix":"j/","by":"s,n","unique":false,"built":true}"#))
+      let rows = try await server.metadata(#"list j/ --by s,n --equal "new" --before 200"#)
+      #expect(rows.matches(of: #/j/(.)/#).map(\.1) == ["b", "d", "a"])
+      for wrong in ["--by s,n --equal new", "--from 1", "--by s:time", "--by s --after a"] {
+        try await server.metadata("list j/ " + wrong, exiting: 64)
+      }
+      try await server.metadata("index drop j/ --by s,n")
+      try await server.metadata("index drop j/ --by s,n", exiting: 1)
+    }
+  }
+
   @Test("A deletion refuses a bound outside its prefix", arguments: ["--after 5", "--before z"])
   func foreignBound(words: String) async throws {
     try await members.withServer { server in

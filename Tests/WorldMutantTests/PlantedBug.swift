@@ -86,6 +86,10 @@ extension PlantedBug {
     PlantedBug(.leavesRolesInTheDigest, .failing, seeds: 10),
     PlantedBug(.keepsHalfABatch, .hoarding, seeds: 10),
     PlantedBug(.stampsNoEpoch, .hoarding, seeds: 20),
+    // Indexes
+    PlantedBug(.keepsAnOldEntry, .hoarding, seeds: 100),
+    PlantedBug(.leavesEntriesOfARange, .hoarding, seeds: 100),
+    PlantedBug(.checksOnlyNewKeys, .hoarding, seeds: 100),
     // Sessions
     PlantedBug(.skipsTheSessionCheck, .torn, seeds: 10),
     PlantedBug(.leavesSessionsOutOfSnapshots, .failing, seeds: 5),

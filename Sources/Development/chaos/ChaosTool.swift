@@ -29,7 +29,7 @@ struct ChaosTool: AsyncParsableCommand {
       not answer with stale data. Every fourth of them only reads, because a pending write would \
       keep it from reading there.
 
-      Nine more kinds of clients use the public calls on keys, also with --store. Each kind has \
+      Ten more kinds of clients use the public calls on keys, also with --store. Each kind has \
       two workers, which make up to four steps a second with a RemoteControlPlane each. A checker \
       judges each answer, and the state after the last fault is lifted:
 
@@ -37,6 +37,8 @@ struct ChaosTool: AsyncParsableCommand {
       must stay the same, and each transfer must apply once.
         queue: pushes after the last key, and pops the first. Each item must come out once, in the \
       order of the pushes.
+        jobs: adds jobs, and picks them from an index. Each must come out once, and in the end \
+      the index must equal one that is computed afresh.
         additions: adds to one counter, and reads it. Each addition must apply once, and return a \
       sum of its own.
         sequence: draws from a new sequence about every second. No number may come twice.

@@ -29,7 +29,9 @@ struct CommandKeysTests {
     _ declared: CommandKeys, _ key: MetadataKey, from old: [UInt8]?, to value: [UInt8]?
   ) -> Bool {
     switch declared {
-    case .bookkeeping, .catalog, .reads, .purgesDatabase, .drawsNumbers, .writes(.renew): false
+    case .bookkeeping, .catalog, .reads, .purgesDatabase, .drawsNumbers, .changesIndex,
+      .writes(.renew):
+      false
     case .writes(.put(let own, let written, _)), .writes(.putExpiring(let own, let written, _, _)):
       own == key && written == value
     case .writes(.add(let addition)):

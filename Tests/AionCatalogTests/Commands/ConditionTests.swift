@@ -126,7 +126,18 @@ extension CommandRow {
       .sample(
         .check(StateCondition(.table(.init("t", in: 2, schema: "s"), is: 7))),
         #"check that table "s.t" of database 2 has id 7"#,
-        #"{"kind":"check","database":2,"schema":"s","name":"t","id":7}"#),
+        #"{"kind":"check","database":2,"schema":"s","name":"t","id":7}"#
+      )
+      .sample(
+        .check(
+          StateCondition(
+            .rows(
+              IndexRange(MetadataRange(in: .cluster, from: [0x40], before: [0x41]), of: .sample),
+              count: 2, highest: 9))),
+        #"check that the unique index of "i/" by a,b:date:optional from 40 up to 41 has count 2 "#
+          + "and highest index 9",
+        #"{"kind":"check","prefix":"i/","by":"a,b:date:optional","from":"@","before":"A","#
+          + #""count":2,"highestIndex":9}"#),
     CommandRow(weight: 12) {
       let (key, database, _) = $0.metadataTarget()
       return .deleteMetadataPrefix(Array(key.prefix(1)), in: database)

@@ -37,7 +37,7 @@ struct KeyRightsTests {
       Set(allowed.map(\.kind)) == [
         "putMetadata", "deleteMetadata", "deleteMetadataPrefix", "check", "openSession",
         "applyOnce", "putExpiring", "renewMetadata", "addToMetadata", "deleteMetadataRange",
-        "reserveNumbers",
+        "reserveNumbers", "buildIndex", "dropIndex",
       ])
   }
 

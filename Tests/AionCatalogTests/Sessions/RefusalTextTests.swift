@@ -24,7 +24,7 @@ struct RefusalTextTests {
   }
 
   /// The texts stand here once more, because no release may change them.
-  static let samples = plainSamples + hostedSamples + keySamples
+  static let samples = plainSamples + hostedSamples + keySamples + indexSamples
 
   private static let plainSamples = [
     Sample(

@@ -68,6 +68,8 @@ struct ReferenceTests {
     var missing = Set(Command.kinds.map(\.name) + RefusalTextTests.samples.map(\.sqlState))
     // No random run fills the room for kept keys. `HiddenKeyTests` does.
     missing.remove(Refusals.tooManyKeptKeys.sqlState)
+    // No random run has keys under an index. `IndexModelTests` and `IndexCommandTests` have.
+    missing.subtract(["ZA147", "ZA148", "ZA149", "ZA150"])
     var steps: Set<String> = []
     missing.formUnion(TableRouting.allCases.map(\.description))
     for seed in 0..<24 as Range<UInt64> {

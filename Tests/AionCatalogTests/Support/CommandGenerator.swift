@@ -47,6 +47,7 @@ struct CommandGenerator {
     state.rehearse(
       CommandBatch([
         .putExpiring([1], value: [2], expiry: .at(.distant)), .reserveNumbers([1], count: 3),
+        .put("i/1", #"{"a":1,"b":"2030-01-01T00:00:00Z"}"#), .buildIndex(.sample),
       ]))
     return state.snapshot
   }

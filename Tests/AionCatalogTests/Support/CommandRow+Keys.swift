@@ -161,4 +161,42 @@ extension CommandRow {
     .reserveNumbers([0x73], count: 2, first: 0, at: .epoch),
     #"reserve 2 numbers of the sequence "s""#,
     #"{"kind":"reserveNumbers","name":"s","count":2,"first":0,"at":"1970-01-01T00:00:00.000Z"}"#)
+
+  static let indexes = [
+    CommandRow(weight: 6) { .buildIndex($0.index()) }
+      .sample(
+        .buildIndex(.sample), #"build the unique index of "i/" by a,b:date:optional"#,
+        #"{"kind":"buildIndex","prefix":"i/","by":"a,b:date:optional","unique":true}"#),
+    CommandRow(weight: 3) { .dropIndex($0.index()) }
+      .sample(
+        .dropIndex(.sample), #"drop the unique index of "i/" by a,b:date:optional"#,
+        #"{"kind":"dropIndex","prefix":"i/","by":"a,b:date:optional","unique":true}"#),
+  ]
+}
+
+extension CommandGenerator {
+  /// No random key has its prefix. `IndexModelTests` has indexes with entries.
+  fileprivate mutating func index() -> IndexDefinition {
+    IndexDefinition(prefix: [0x69, 0x2F], fields: [.init(name: [0x61])], isUnique: oneIn(2))
+  }
+}
+
+extension IndexDefinition {
+  static let sample = IndexDefinition(
+    prefix: [0x69, 0x2F],
+    fields: [.init(name: [0x61]), .init(name: [0x62], kind: .date, isOptional: true)],
+    isUnique: true)
+
+  init(_ prefix: String, by list: String, isUnique: Bool = false) {
+    guard let index = try? Self(prefix: Array(prefix.utf8), by: list, isUnique: isUnique) else {
+      preconditionFailure("\(list) is no list of fields")
+    }
+    self = index
+  }
+}
+
+extension Command {
+  static func put(_ key: String, _ json: String) -> Command {
+    .putMetadata(Array(key.utf8), value: Array(json.utf8))
+  }
 }

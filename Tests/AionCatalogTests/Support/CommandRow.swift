@@ -17,7 +17,7 @@ struct CommandRow: Sendable {
   static let all = [
     databases, roles, nodes, shards, transactions, group, tables, checked, policies, metadata,
     hosted, [once], copies, conditions, [room, claim, hidingDrop], expiries,
-    [addition, rangeDeletion, reservation],
+    [addition, rangeDeletion, reservation], indexes,
   ].flatMap(\.self)
   static let commands = all.flatMap(\.samples).map(\.command)
 

@@ -14,6 +14,7 @@ struct ReferenceExtras: Equatable {
   var expiries: [MetadataKey: ReferenceExpiry] = [:]
   /// The next number of each sequence.
   var sequences: [[UInt8]: Int] = [:]
+  var indexes: Set<IndexDefinition> = []
   var starts: [TxnID: TxnStart] = [:]
   var isPaused = false
   var room = 256 << 20
@@ -39,6 +40,7 @@ extension ReferenceExtras {
       expiries[key] = ReferenceExpiry(expiry: stored.record.expiry, since: stored.record.since)
     }
     for (name, stored) in snapshot.sequences.elements { sequences[name.bytes] = stored.record.next }
+    indexes = Set(snapshot.indexRecords.elements.map(\.value.record.definition))
     for (txn, _) in snapshot.txnStarts.elements { starts[txn] = snapshot.start(of: txn) }
     barred = Set(snapshot.cluster.barredNodes)
     isPaused = snapshot.isMaintenancePaused
@@ -108,6 +110,7 @@ extension ReferenceCluster {
           && range.end.map($0.key.lexicographicallyPrecedes) ?? true
       }
       holds = found?.count == count && [nil, found?.map(\.index).max() ?? 0].contains(highest)
+    case .rows: preconditionFailure("no random run checks rows")
     case .database(let reference, let record):
       holds = databases.first { [.id($0.id), .name($0.name)].contains(reference) } == record
     case .table(let name, let id):
@@ -140,7 +143,10 @@ extension ReferenceCluster {
     }
   }
 
-  var usedRoom: Int { extras.metadata.reduce(0) { $0 + $1.key.count + $1.value.count + 128 } }
+  /// An index of a random run has a prefix of two bytes, one field of one byte, and no entry.
+  var usedRoom: Int {
+    extras.metadata.reduce(131 * extras.indexes.count) { $0 + $1.key.count + $1.value.count + 128 }
+  }
 
   private mutating func removeMetadata(
     _ key: [UInt8], _ database: DatabaseID, _ expected: LogIndex?

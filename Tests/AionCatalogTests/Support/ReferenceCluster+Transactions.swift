@@ -64,6 +64,10 @@ extension ReferenceCluster {
     case .putExpiring, .renewMetadata, .expireMetadata, .addToMetadata, .deleteMetadataRange,
       .reserveNumbers:
       return try applyToKeys(command, at: index)
+    case .buildIndex(let definition), .dropIndex(let definition):
+      if featureLevel < 8 { throw .needsFeatureLevel(8, current: featureLevel) }
+      extras.indexes.remove(definition)
+      if case .buildIndex = command { extras.indexes.insert(definition) }
     default:
       if featureLevel < 2 { throw .needsFeatureLevel(2, current: featureLevel) }
       return try applyToTables(command, at: index)

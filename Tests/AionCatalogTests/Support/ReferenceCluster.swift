@@ -82,6 +82,7 @@ struct ReferenceCluster {
         .preconditionFailed(.placementEpoch(expected: expected, current: placementEpoch)))
     }
     var outcomes: [CommandOutcome] = []
+    var hasNewIndex = false
     for command in batch.commands {
       // Without the sessions, or each of 16,000 commands in a batch would copy them all.
       var step = self
@@ -94,6 +95,7 @@ struct ReferenceCluster {
         return .failure(error)
       }
       forgetExpiriesWithoutKey()
+      if extras.indexes.count > step.extras.indexes.count { hasNewIndex = true }
       if databases != step.databases || roles != step.roles
         || shards.map(\.key) != step.shards.map(\.key) || tables != step.tables
       {
@@ -114,6 +116,10 @@ struct ReferenceCluster {
         placementEpoch = PlacementEpoch(index)
         hasChanges = true
       }
+    }
+    if hasNewIndex, usedRoom > max(before.usedRoom, extras.room) {
+      defer { self = before }
+      return .failure(Refusals.overLimit(("bytes of all metadata", usedRoom, extras.room)))
     }
     return .success(
       Applied(

@@ -14,7 +14,8 @@ struct KeyWorkloadTests {
     let reports = await run(steps: 24)
     #expect(
       reports.map(\.kind) == [
-        "transfers", "queue", "additions", "sequence", "cancelled-writes", "listings", "observers",
+        "transfers", "queue", "jobs", "additions", "sequence", "cancelled-writes", "listings",
+        "observers",
         "expiring-keys", "fenced-writes",
       ])
     #expect(reports.compactMap(\.violation) == [])

@@ -40,6 +40,15 @@ struct QueueCheckerTests {
     #expect(text == "a pop found no item, but [1] were pushed before")
   }
 
+  @Test("Without an order, an item may overtake another, but none may be lost")
+  func unordered() throws {
+    var checker = QueueChecker(isOrdered: false)
+    for _ in 0..<2 { try checker.endPush(of: checker.beginPush(), .acknowledged) }
+    try checker.endPop(checker.beginPop(), .acknowledged, item: 2)
+    let text = rejection { try checker.endPop(checker.beginPop(), .acknowledged, item: nil) }
+    #expect(text == "a pop found no item, but [1] were pushed before")
+  }
+
   @Test("An item must not overtake an earlier one")
   func order() {
     let text = run(pushes: [.acknowledged, .acknowledged], pops: [(.acknowledged, 2)])

@@ -76,7 +76,7 @@ struct TouchedKeys {
         add(.prefix(MetadataKey(database: id, bytes: [])), in: ranges, at: place, of: state)
       case .undropsDatabase(let id):
         revealed += ranges.filter { $0.database == id }.map { ($0, place) }
-      case .bookkeeping, .catalog, .reads, .purgesDatabase, .drawsNumbers: break
+      case .bookkeeping, .catalog, .reads, .purgesDatabase, .drawsNumbers, .changesIndex: break
       }
     }
   }

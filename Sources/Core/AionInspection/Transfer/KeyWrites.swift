@@ -34,6 +34,8 @@ struct CheckedWrite {
 
 struct WriteSize {
   static let batchLength = 4 << 20
+  /// So a batch has at most 8,192 keys, and eight indexes of them stay within their limit.
+  private static let shortestLength = 512
 
   /// Of keys and values, with 128 bytes for each entry.
   var length = 0
@@ -52,11 +54,12 @@ struct WriteSize {
     // Values that shrink go first, so that no step needs more room than the result.
     for shrinks in [true, false] {
       for (number, size) in all where (size.growth < 0) == shrinks {
-        if room < size.length {
+        let length = max(size.length, shortestLength)
+        if room < length {
           batches.append([])
           room = batchLength
         }
-        room -= size.length
+        room -= length
         batches[batches.count - 1].append(number)
       }
     }
@@ -86,7 +89,13 @@ extension CommandProposer {
     for place in counts.indices {
       let isLast = place + 1 == counts.count
       async let next = isLast ? [] : commands(place + 1)
-      do { try await send(place, batch) } catch {
+      do { try await send(place, batch) } catch var error {
+        if counts.count > 1, Refusals.duplicate ~= error {
+          error = .other(
+            sqlState: error.sqlState,
+            message: error.message + "; the keys are written in several batches, which may have "
+              + "split a swap of values, so drop the index meanwhile")
+        }
         guard place > 0 else { throw error }
         throw PartialWrite(written: written, total: total, cause: error)
       }

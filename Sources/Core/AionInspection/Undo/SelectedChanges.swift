@@ -90,7 +90,8 @@ extension CommandKeys {
   /// drawn stay drawn in any case, and keys that expire together have nothing else in common.
   fileprivate var isPartOfTransaction: Bool {
     switch self {
-    case .bookkeeping, .reads, .drawsNumbers, .writes(.renew), .writes(.expire): false
+    case .bookkeeping, .reads, .drawsNumbers, .changesIndex, .writes(.renew), .writes(.expire):
+      false
     case .catalog, .writes, .dropsDatabase, .undropsDatabase, .purgesDatabase: true
     }
   }

@@ -114,7 +114,8 @@ extension Change {
         } else {
           !counters.contains(where: write.span.contains)
         }
-      case .bookkeeping, .catalog, .reads, .drawsNumbers, .dropsDatabase, .undropsDatabase,
+      case .bookkeeping, .catalog, .reads, .drawsNumbers, .changesIndex, .dropsDatabase,
+        .undropsDatabase,
         .purgesDatabase:
         true
       }

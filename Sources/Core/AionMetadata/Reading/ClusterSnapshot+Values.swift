@@ -88,6 +88,16 @@ private final class SnapshotKeys: KeyReader, KeySource {
     try listing.collect(from: state)
   }
 
+  func collect<Element: Sendable>(
+    _ listing: RangeListing<Element>, by index: IndexDefinition, readAs _: ValueType?
+  ) throws(ClusterError) -> [Element] {
+    try state.collect(listing, by: index)
+  }
+
+  func count(of rows: IndexRange) throws(ClusterError) -> Int {
+    try rows.requireEntries(in: state).count
+  }
+
   func count(in range: MetadataRange) throws(ClusterError) -> Int {
     try CountQuery(of: range).answer(from: state)
   }

@@ -32,6 +32,16 @@ private struct HoldKeys: KeySource {
     try await read { try await $0.count(in: range) }
   }
 
+  nonisolated(nonsending) func collect<Element: Sendable>(
+    _ listing: RangeListing<Element>, by index: IndexDefinition, readAs type: ValueType?
+  ) async throws(ClusterError) -> [Element] {
+    try await read { try await $0.collect(listing, by: index, readAs: type) }
+  }
+
+  nonisolated(nonsending) func count(of rows: IndexRange) async throws(ClusterError) -> Int {
+    try await read { try await $0.count(of: rows) }
+  }
+
   nonisolated(nonsending) private func read<Answer>(
     _ body: nonisolated(nonsending) (AtomicEdit) async throws -> Answer
   ) async throws(ClusterError) -> Answer {

@@ -48,6 +48,20 @@ struct PlaneKeys: KeySource {
       .collect(listing)
   }
 
+  nonisolated(nonsending) func collect<Element: Sendable>(
+    _ listing: RangeListing<Element>, by index: IndexDefinition, readAs type: ValueType?
+  ) async throws(ClusterError) -> [Element] {
+    // Only a transaction of the caller's can write the rows, and must know their type.
+    let type = plane.enclosingAttempt == nil ? nil : type
+    return try await onlyRefusing {
+      try await plane.atomically { try await $0.collect(listing, by: index, readAs: type) }
+    }
+  }
+
+  nonisolated(nonsending) func count(of rows: IndexRange) async throws(ClusterError) -> Int {
+    try await onlyRefusing { try await plane.atomically { try await $0.count(of: rows) } }
+  }
+
   nonisolated(nonsending) func count(in range: MetadataRange) async throws(ClusterError) -> Int {
     let joined = try await plane.enclosingAttempt?.join { edit throws(ClusterError) in
       try await edit.count(in: range)

@@ -9,8 +9,8 @@ extension AtomicEdit {
   ///     try edit.delete(job.key, from: waiting)
   ///
   /// It is the first entry that no other transaction of this process has picked. If they have
-  /// picked all, it is one of theirs. For a second after a conflict, it is a random one of the first
-  /// 128, so that the workers of several processes get different ones.
+  /// picked all, it is one of theirs. For a second after a conflict, it is a random one of the
+  /// first 128, so that the workers of several processes get different ones.
   ///
   /// The commit checks only the picked key, so other workers and new entries cause no conflict. No
   /// two transactions that delete their picks can both commit with the same entry.
@@ -35,11 +35,11 @@ extension AtomicEdit {
         if let entry = try keyspace.entry(key: stored.key, value: stored.value) { return entry }
         rest = rest.after(stored.key)
       case .empty where rest == range: return nil
-      case .empty: rest = rest.before(rest.start)
-      case .none(let end): rest = end.map(rest.from) ?? rest.before(rest.start)
+      case .empty: rest = rest.emptied
+      case .none(let end): rest = end.map(rest.from) ?? rest.emptied
       }
     }
-    // The entries on the way were taken or invalid. Only a listing can prove that there is no other.
+    // The entries on the way were taken or invalid. Only a listing proves that there is no other.
     return try await collect(keyspace.entries(in: range, limit: 1), readAs: Space.Value.self).first
   }
 
@@ -85,6 +85,14 @@ extension TransactionDraft {
       return .empty
     }
     if let answer { try noteWithoutChecking(answer) }
+    return try pick(by: search, among: listed, in: range, readAs: type)
+  }
+
+  /// - Parameter range: Of keys, or of positions in an index. `listed` has a first part of it.
+  mutating func pick(
+    by search: Picks.Search, among listed: OwnWrites.Listed, in range: MetadataRange,
+    readAs type: ValueType
+  ) throws(ClusterError) -> Picked {
     let isLast = listed.extent.end == range.end
     guard let (entry, pick) = search.choose(among: listed.entries, own: picks, takesAny: isLast)
     else { return .none(before: listed.extent.end) }
@@ -93,4 +101,8 @@ extension TransactionDraft {
     readValues.note(entry.value, at: pick.key, readAs: type)
     return .entry(entry)
   }
+}
+
+extension MetadataRange {
+  var emptied: MetadataRange { before(start) }
 }

@@ -94,6 +94,21 @@ extension OwnWrites {
   }
 }
 
+// MARK: - Indexes
+
+extension OwnWrites {
+  func isUntouched(under prefix: MetadataKey) -> Bool { !touches(MetadataRange(under: prefix)) }
+
+  /// The keys that were put or deleted one by one.
+  func count(under prefix: MetadataKey) -> Int { values.elements(under: prefix).count }
+
+  /// Nil if a range of these keys was deleted.
+  func puts(under prefix: MetadataKey) -> [MetadataEntry]? {
+    let range = MetadataRange(under: prefix)
+    return deleted.overlapping(range).isEmpty ? firstPuts(in: range, of: RangeQuery(range)) : nil
+  }
+}
+
 // MARK: - Counting
 
 extension OwnWrites {

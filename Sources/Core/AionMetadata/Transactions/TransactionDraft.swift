@@ -125,6 +125,7 @@ extension TransactionDraft {
         try note(entry, at: key, checkedBy: answer.condition ?? own)
       }
     case .prefix: preconditionFailure("a transaction lists a range, and never a prefix")
+    case .rows, .rowCount: preconditionFailure("the reader of an index makes its condition")
     case .listing(let query): _ = try note(answer, listing: query)
     case .counts(let ranges): try note(answer, counting: ranges)
     case .database, .table:
@@ -138,6 +139,11 @@ extension TransactionDraft {
   mutating func note(held entry: MetadataEntry?, at key: MetadataKey) throws(ClusterError) {
     if entry?.expiry != nil { expiring.insert(key) }
     try note(entry, at: key, checkedBy: StateCondition(.key(key, index: entry?.index ?? .zero)))
+  }
+
+  /// For a row that the condition of its listing covers. So an index listing claims only its rows.
+  mutating func noteRow(_ value: [UInt8], at key: MetadataKey) {
+    if !writes.names(key) { fetched.updateValue(value, forKey: key) }
   }
 
   /// For a listing of which the commit checks only the entry that is picked.
@@ -196,10 +202,10 @@ extension TransactionDraft {
 
   /// Adds a condition, and merges it with the previous one if it can. So all pages of a listing
   /// need only one condition, and so do repeated listings that each reach a little further.
-  private mutating func add(_ condition: StateCondition) throws(ClusterError) {
+  mutating func add(_ condition: StateCondition) throws(ClusterError) {
     guard case .range(let range, _, _) = condition.fact else {
       if reads.conditions.last == condition { return }
-      try makeRoom(for: 0)
+      try makeRoom(for: condition.lengthOfRows)
       return reads.conditions.append(condition)
     }
     try makeRoom(for: range.start.count + (range.end?.count ?? 0))
@@ -210,42 +216,12 @@ extension TransactionDraft {
   }
 }
 
-extension ClusterError {
-  /// The conflict of an attempt that has read the catalog through the control plane.
-  static let catalogChanged = Refusals.conditionFailed("the catalog is unchanged")
-}
-
-extension StateCondition {
-  /// The same condition, in the form that a store with `maximumFeatureLevel` 5 knows, too.
-  fileprivate var onPrefixIfPossible: StateCondition {
-    guard case .range(let range, let count, let highest?) = fact,
-      case let prefix = MetadataKey(database: range.database, bytes: range.start),
-      (try? prefix.check(as: "prefix")) != nil, range == MetadataRange(under: prefix)
-    else { return self }
-    return StateCondition(.prefix(prefix, count: count, highest: highest))
-  }
-
-  /// One condition for two listings of one state, if they adjoin or one is part of the other.
-  fileprivate func joined(with other: StateCondition) -> StateCondition? {
-    guard case .range(let first, let count, let highest?) = fact,
-      case .range(let second, let otherCount, let otherHighest?) = other.fact,
-      first.database == second.database
-    else { return nil }
-    if first.contains(second) { return self }
-    if second.contains(first) { return other }
-    guard first.end == second.start || second.end == first.start else { return nil }
-    return StateCondition(
-      .range(first.spanning(second), count: count + otherCount, highest: max(highest, otherHighest))
-    )
-  }
-}
-
 // MARK: - Writing
 
 extension TransactionDraft {
   mutating func add(_ command: Command) throws(ClusterError) {
     switch command.keys {
-    case .writes(.expire), .drawsNumbers:
+    case .writes(.expire), .drawsNumbers, .changesIndex:
       throw Refusals.invalidArgument("a transaction takes no \(command.kind)")
     case .writes(let write): try note(write)
     // If the caller's own condition failed, the transaction would take that for a conflict, and run

@@ -39,9 +39,9 @@ extension CommandProposer {
   ///       Plan(seats: 2 * plan.seats)
   ///     }
   ///
-  /// Each batch is a transaction that also stores how far the run has come. So each value is changed
-  /// once, even if the program crashes and calls this again, or two processes call it at once. Once
-  /// the run has finished, a call with the same `progressAt` does nothing. Keys keep their expiry.
+  /// Each batch is a transaction that also stores how far the run has come. So each value is
+  /// changed once, even if the program crashes and calls this again, or two processes call it at
+  /// once. After the run, a call with the same `progressAt` does nothing. Keys keep their expiry.
   ///
   /// - Parameters:
   ///   - progress: A whole key outside the keyspace, in its database. Delete it to run again.

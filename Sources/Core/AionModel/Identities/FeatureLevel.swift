@@ -46,6 +46,8 @@ public struct FeatureLevel: Identity {
   package static let drawsNumbers: FeatureLevel = 7
   /// From this level on, an addition gives its expiry to any key that has none.
   package static let expiresCounters: FeatureLevel = 8
+  /// From this level on, the store keeps indexes on the fields of values.
+  package static let keepsIndexes: FeatureLevel = 8
   /// From this level on, members with tokens demand one of each other beyond loopback.
   package static let demandsTokens: FeatureLevel = 8
   /// From this level on, the id of a server-sent event names its log, and not only its cluster.
@@ -62,7 +64,7 @@ public struct FeatureLevel: Identity {
     case 5: "transactions on metadata, conditions in a batch, and the deletion of a prefix"
     case 6: "conditions on ranges and counts, more room for metadata, and sessions with random ids"
     case 7: "counters, sequences, keys that expire, quick drops, and lasting idempotency keys"
-    case 8: "an addition's TTL applies to any counter without one, and members demand tokens"
+    case 8: "indexes, an addition's TTL for any counter without one, and tokens between members"
     default: nil
     }
   }

@@ -70,6 +70,7 @@ extension Command {
     case .writes(.deleteAll), .writes(.deleteRange): return "edit.deleteAll"
     case .writes(.add): return "edit.add"
     case .drawsNumbers: return "edit.next"
+    case .changesIndex: return "outsideTransaction"
     case .writes(.renew), .bookkeeping, .catalog, .reads, .dropsDatabase, .undropsDatabase,
       .purgesDatabase:
       if case .createDatabase = self { return "edit.createDatabase" }

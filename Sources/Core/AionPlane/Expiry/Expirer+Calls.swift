@@ -68,7 +68,8 @@ extension Expirer {
   /// Whether the batch must wait for `deleteOverdue(before:)`. A follower refuses it anyway.
   @inline(__always)
   package func mayMeetOverdueKey(_ batch: CommandBatch) -> Bool {
-    isStarted && batch.checksKeys && suspects(of: batch)?.isEmpty != true
+    isStarted && (batch.checksKeys || log.read { !$0.indexedPrefixes.isEmpty })
+      && suspects(of: batch)?.isEmpty != true
   }
 
   /// Deletes the overdue keys that the batch checks, adds to, keeps the expiry of, or deletes.

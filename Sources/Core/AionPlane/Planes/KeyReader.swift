@@ -52,6 +52,13 @@ package protocol KeySource: Sendable {
   ) async throws(ClusterError) -> [Element]
 
   nonisolated(nonsending) func count(in range: MetadataRange) async throws(ClusterError) -> Int
+
+  /// - Parameter listing: Its range is of positions in the index.
+  nonisolated(nonsending) func collect<Element: Sendable>(
+    _ listing: RangeListing<Element>, by index: IndexDefinition, readAs type: ValueType?
+  ) async throws(ClusterError) -> [Element]
+
+  nonisolated(nonsending) func count(of rows: IndexRange) async throws(ClusterError) -> Int
 }
 
 extension CommandProposer {

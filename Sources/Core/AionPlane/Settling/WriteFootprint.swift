@@ -22,6 +22,7 @@ package struct WriteFootprint: Sendable {
       switch command.keys {
       case .bookkeeping, .reads, .drawsNumbers: break
       case .writes(let write): insert(write.span)
+      case .changesIndex(let prefix): insert(.prefix(prefix))
       case .catalog, .dropsDatabase, .undropsDatabase, .purgesDatabase: hasCatalog = true
       }
     }

@@ -90,7 +90,7 @@ extension Command {
 extension CommandKeys {
   fileprivate func likelyTopic(outcome: CommandOutcome) -> ChangeSummary.Topic? {
     switch self {
-    case .bookkeeping, .catalog, .reads, .drawsNumbers, .writes(.renew): nil
+    case .bookkeeping, .catalog, .reads, .drawsNumbers, .changesIndex, .writes(.renew): nil
     case .writes(.put(let key, let value, _)), .writes(.putExpiring(let key, let value, _, _)):
       .entry(key: key.bytes, value: value, key.database)
     case .writes(.add(let addition)):

@@ -1,3 +1,4 @@
+import AionMetadata
 import AionModel
 import AionOutput
 import AionPlane
@@ -35,26 +36,37 @@ extension Metadata {
   struct List: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
       commandName: "list",
-      abstract: "List entries of one state, in the order of their keys.",
+      abstract: "List entries of one state, in the order of their keys or of an index.",
       discussion: "A table shows the beginning of each value, and JSON all of it.")
 
     @OptionGroup var bounds: Bounds
     @Option(help: "The most entries to list. (default: all)") var limit: UInt32?
     @Flag(help: "Begin with the highest key.") var reversed = false
     @Flag(help: "Leave out the values.") var keysOnly = false
+    @OptionGroup var rows: Rows
     @OptionGroup var place: Place
     @OptionGroup var reading: Reading
     @OptionGroup var store: KeyStore
 
+    func validate() throws { _ = try rows.range(within: bounds, at: place) }
+
+    private func entries(on plane: any Plane) async throws -> [MetadataEntry] {
+      let limit = limit.map { Int($0) } ?? .max
+      if let rows = try rows.range(within: bounds, at: place) {
+        return try await plane.entries(of: rows, isReversed: reversed, limit: limit)
+      }
+      var query = RangeQuery(
+        try bounds.range(in: await place.id(on: plane)), isReversed: reversed, limit: limit,
+        omitsValues: keysOnly)
+      query.mark = try bounds.mark(isReversed: reversed)
+      query.overdueRule = .withinLimit
+      return try await PageSource(plane, for: query.scope, showing: query.visibleKeys)
+        .collect(RangeListing(of: query))
+    }
+
     func run() async throws {
       let sheet = try await store.read(reading) { plane in
-        var query = RangeQuery(
-          try bounds.range(in: await place.id(on: plane)), isReversed: reversed,
-          limit: limit.map { Int($0) } ?? .max, omitsValues: keysOnly)
-        query.mark = try bounds.mark(isReversed: reversed)
-        query.overdueRule = .withinLimit
-        let entries = try await PageSource(plane, for: query.scope, showing: query.visibleKeys)
-          .collect(RangeListing(of: query))
+        let entries = try await entries(on: plane)
         guard keysOnly else {
           return Metadata.sheet(of: entries, isCut: store.printing.format == .table)
         }

@@ -44,10 +44,10 @@ extension Metadata {
         If a program writes one of the keys while you read the plan, the batch fails; run the \
         command again. Programs may go on adding to counters.
 
-        A large undo takes several batches of up to 4 MiB. Transactions that share keys go into \
-        one batch if they fit. If the undo stops halfway, the exit code is 5, and a second run \
-        does the rest. The reason of each batch names the entries that it reverses, so no entry is \
-        undone twice.
+        A large undo takes several batches of up to 4 MiB and 8,192 keys. Transactions that share \
+        keys go into one batch if they fit. If the undo stops halfway, the exit code is 5, and a \
+        second run does the rest. The reason of each batch names the entries that it reverses, so \
+        no entry is undone twice.
 
         Examples:
           aionctl metadata undo link/ --from 5012 --to 10031 --directory data

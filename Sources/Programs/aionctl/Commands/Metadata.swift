@@ -23,7 +23,7 @@ struct Metadata: AsyncParsableCommand {
       """,
     subcommands: [
       List.self, Count.self, Get.self, Put.self, Add.self, Keep.self, Delete.self, Watch.self,
-      Export.self, Import.self, Undo.self, Room.self,
+      Export.self, Import.self, Undo.self, Index.self, Room.self,
     ],
     defaultSubcommand: List.self)
 

@@ -18,7 +18,7 @@ struct Scan<Key: Sendable, Record: Sendable>: Sendable {
 
   let candidates: Candidates
   /// What is left to list behind `last`, or for nil at the beginning of this page.
-  let rest: @Sendable (_ after: Key?, _ last: Key?) -> any ListedRange
+  let rest: @Sendable (_ after: Key?, _ last: Key?) throws -> any ListedRange
   /// The mark of the page before. It comes with `after`, unless the list is reversed.
   var mark: @Sendable (_ after: Position<Key>?) -> ListingMark? = { $0?.mark }
   /// The keys that all pages from here on may show.
@@ -39,7 +39,7 @@ struct Scan<Key: Sendable, Record: Sendable>: Sendable {
     var length = 0
     for (own, record) in try candidates(state, after?.key) {
       guard page.items.count < limit, seen < 100_000, length < 4 << 20 else {
-        let mark = ListingMark(after: previous, rest: rest(after?.key, last), in: state)
+        let mark = ListingMark(after: previous, rest: try rest(after?.key, last), in: state)
         page.next = last.flatMap { key.text(of: Position(key: $0, mark: mark)) }
         break
       }

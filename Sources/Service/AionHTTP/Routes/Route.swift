@@ -24,7 +24,7 @@ struct Route: Sendable {
   private let pieces: [String]
 
   static let all: [Route] =
-    reads + copies + Write.all.map(\.route) + [batch, host, reserveStop]
+    reads + indexes + copies + Write.all.map(\.route) + [batch, host, reserveStop]
     + [changes, metadataChanges, metadataEvents]
 
   init<Answer>(

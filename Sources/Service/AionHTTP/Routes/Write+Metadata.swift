@@ -7,7 +7,7 @@ extension Write {
 
   static let metadata = ofKeys + [room]
 
-  static let ofKeys = values + checks + [addition, renewal, rangeDeletion, reservation]
+  static let ofKeys = values + checks + [addition, renewal, rangeDeletion, reservation] + indexes
 
   private static let values: [Write] = [
     Write("putMetadata", .PUT, "/metadata/{key}", "Store a value under a key.", draft: put),

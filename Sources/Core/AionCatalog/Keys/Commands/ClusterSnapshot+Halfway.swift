@@ -8,6 +8,7 @@ extension ClusterSnapshot {
   /// feature level, nor the databases, nor the room, so this state answers for all of them.
   package func mayRefuseHalfway(_ commands: [Command]) -> Bool {
     guard featureLevel >= CommandBatch.levels(of: commands).needed else { return true }
+    if mayRefuseForIndexes(commands) { return true }
     let writes = commands.drop(while: \.isCondition)
     var growth = 0
     var earlier = EarlierWrites(among: writes)

@@ -82,7 +82,7 @@ public struct MetadataUsage: Hashable, Sendable {
 }
 
 extension ClusterError {
-  fileprivate static let allMetadata = "bytes of all metadata"
+  static let allMetadata = "bytes of all metadata"
 
   package var isOfFullRoom: Bool {
     Refusals.overLimit ~= self && message.hasPrefix(Self.allMetadata)

@@ -32,6 +32,9 @@ package struct CheckedRead: StateQuery {
     case listing(RangeQuery)
     /// The numbers of keys in ranges of one database. The first range contains the others.
     case counts([MetadataRange])
+    /// One page of the rows of an index. The reader makes the condition, as for a listing.
+    case rows(IndexRange, isReversed: Bool, limit: Int)
+    case rowCount(IndexRange)
     case database(DatabaseReference)
     case table(StateCondition.TableName)
   }
@@ -60,6 +63,7 @@ package struct CheckedRead: StateQuery {
     case .prefix(let prefix, _): .keys(.prefix(prefix))
     case .listing(let query): query.scope
     case .counts(let ranges): ranges.first.map { .keys(.range($0)) } ?? .nothing
+    case .rows(let rows, _, _), .rowCount(let rows): .keys(.prefix(rows.index.prefix))
     case .database, .table: .catalog
     }
   }
@@ -70,7 +74,7 @@ package struct CheckedRead: StateQuery {
     case .keys(let keys, let database): .keys(keys, in: database)
     // A further part of the listing is a read of its own.
     case .listing(let query): .first(of: query)
-    case .nothing, .key, .prefix, .counts, .database, .table: VisibleKeys(scope)
+    case .nothing, .key, .prefix, .counts, .rows, .rowCount, .database, .table: VisibleKeys(scope)
     }
   }
 
@@ -80,10 +84,10 @@ package struct CheckedRead: StateQuery {
     }
     guard steps.isEmpty, conditions.count <= 64, conditions.allSatisfy(isKey) else { return false }
     return switch subject {
-    case .nothing, .key: true
+    case .nothing, .key, .rowCount: true
     case .keys(let keys, _): keys.count <= 16
     case .counts(let ranges): ranges.count <= 1
-    case .prefix, .listing, .database, .table: false
+    case .prefix, .listing, .rows, .database, .table: false
     }
   }
 
@@ -120,6 +124,9 @@ package struct CheckedRead: StateQuery {
     case .listing(let query): answer.page = try query.answer(from: state)
     case .counts(let ranges):
       for range in ranges { answer.counts.append(try CountQuery(of: range).answer(from: state)) }
+    case .rows(let rows, let isReversed, let limit):
+      answer.page = try rows.page(of: state, isReversed: isReversed, limit: limit)
+    case .rowCount(let rows): answer.counts = [try rows.requireEntries(in: state).count]
     case .database, .table: answer.condition = template?.updated(to: future ?? state)
     }
     return answer
@@ -150,7 +157,7 @@ extension CheckedRead.Subject {
   /// it. Nil if the subject has no field on the wire, or a field of its own.
   fileprivate var template: StateCondition? {
     switch self {
-    case .nothing, .keys, .listing, .counts: nil
+    case .nothing, .keys, .listing, .counts, .rows, .rowCount: nil
     case .key(let key): StateCondition(.key(key, index: .zero))
     case .prefix(let prefix, _): StateCondition(.prefix(prefix, count: 0, highest: .zero))
     case .database(let reference): StateCondition(.database(reference, is: nil))
@@ -167,7 +174,7 @@ extension CheckedRead.Subject {
     case .prefix(let prefix, _, _): self = .prefix(prefix, after: after)
     case .database(let reference, _): self = .database(reference)
     case .table(let name, _): self = .table(name)
-    case nil, .range:
+    case nil, .range, .rows:
       self = listing.map(Self.listing) ?? (counted.isEmpty ? .nothing : .counts(counted))
     }
   }
@@ -189,6 +196,13 @@ extension CheckedRead {
     case .prefix(_, let after): if let after { writer.alwaysBytes(5, after) }
     case .listing(let query): writer.message(6) { query.encode(into: &$0) }
     case .counts(let ranges): for range in ranges { writer.message(7) { range.encode(into: &$0) } }
+    case .rows(let rows, let isReversed, let limit):
+      writer.message(9) { fields in
+        fields.message(1) { rows.encode(into: &$0) }
+        fields.bool(2, isReversed)
+        fields.varint(3, UInt64(clamping: limit))
+      }
+    case .rowCount(let rows): writer.message(10) { rows.encode(into: &$0) }
     }
   }
 
@@ -212,6 +226,12 @@ extension CheckedRead {
       case 6: listing = try RangeQuery(MessageFields(try reader.message(field)))
       case 7: counted.append(try MetadataRange(MessageFields(try reader.message(field))))
       case 8: many = try Self.keys(in: MessageFields(try reader.message(field)))
+      case 9:
+        let rows = MessageFields(try reader.message(field))
+        many = .rows(
+          try IndexRange(rows.required(1)), isReversed: try rows.number(2) != 0,
+          limit: try rows.count(3))
+      case 10: many = .rowCount(try IndexRange(MessageFields(try reader.message(field))))
       default: try reader.skip(field)
       }
       guard max(conditions.count, counted.count) <= Limits.commandsPerBatch,

@@ -28,16 +28,16 @@ package struct EntryRun: Sequence, IteratorProtocol, Sendable {
   }
 
   /// Without the expiries.
-  init(_ elements: KeyTree.Elements) {
+  init(_ elements: KeyTree.Elements, isReversed: Bool = false) {
+    self.isReversed = isReversed
     tree = elements.tree
     ranks = elements.indices
   }
 
   /// All of the query's range, whatever its limit is.
   package init(of query: RangeQuery, in state: ClusterSnapshot) {
-    self.init(state.metadataRecords.elements(in: query.range))
+    self.init(state.metadataRecords.elements(in: query.range), isReversed: query.isReversed)
     expiries = state.expiries
-    isReversed = query.isReversed
     omitsValues = query.omitsValues
   }
 

@@ -42,7 +42,8 @@ package enum VisibleKeys: Sendable {
     case .span(let span): return [span]
     case .spans(let spans): return spans
     case .keys(let keys, let id): return keys.map { .key(MetadataKey(database: id, bytes: $0)) }
-    case .checked(let commands): return commands.compactMap(\.checkedKeys)
+    case .checked(let commands):
+      return commands.compactMap(\.checkedKeys) + state.uniquePrefixes(writtenBy: commands)
     case .all: return state.expiries.databases.map { .range($0) }
     case .first(let query):
       let ranks = state.metadataRecords.elements(in: query.range).indices
@@ -77,10 +78,31 @@ extension Command {
     case .reads(.keys(let span)): span
     case .writes(.put(_, _, nil)), .writes(.putExpiring(_, _, nil, .some)), .writes(.expire): nil
     case .writes(let write): write.span
+    case .changesIndex(let prefix): .prefix(prefix)
     case .reads, .bookkeeping, .catalog, .dropsDatabase, .undropsDatabase, .purgesDatabase,
       .drawsNumbers:
       nil
     }
+  }
+}
+
+extension ClusterSnapshot {
+  /// An overdue key there must not keep another key from getting its unique value.
+  fileprivate func uniquePrefixes(writtenBy commands: [Command]) -> [KeySpan] {
+    guard !indexedPrefixes.isEmpty else { return [] }
+    var prefixes: Set<MetadataKey> = []
+    for command in commands {
+      switch command.keys {
+      case .writes(.put(let key, _, _)), .writes(.putExpiring(let key, _, _, _)):
+        if let index = indexes(over: key).first(where: \.definition.isUnique) {
+          prefixes.insert(index.definition.prefix)
+        }
+      case .writes, .reads, .bookkeeping, .catalog, .dropsDatabase, .undropsDatabase,
+        .purgesDatabase, .drawsNumbers, .changesIndex:
+        break
+      }
+    }
+    return prefixes.sorted().map(KeySpan.prefix)
   }
 }
 

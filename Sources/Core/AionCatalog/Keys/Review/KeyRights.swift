@@ -103,7 +103,8 @@ extension KeyRights {
     guard read.steps.isEmpty else { throw refusal(to: "use the catalog in a transaction") }
     for condition in read.conditions { try check(scope: condition.scope) }
     switch read.subject {
-    case .nothing, .key, .prefix, .listing, .database, .table: try check(scope: read.scope)
+    case .nothing, .key, .prefix, .listing, .rows, .rowCount, .database, .table:
+      try check(scope: read.scope)
     // The scope has only the first range, and a client may send others that are outside of it.
     case .counts(let ranges): for range in ranges { try check(reading: range) }
     // The scope also has the keys between them.
@@ -163,6 +164,7 @@ extension KeyRights {
     switch command.keys {
     case .writes(let write): try check(write: write.span)
     case .drawsNumbers(let name): try check(write: .key(name))
+    case .changesIndex(let prefix): try check(write: .prefix(prefix))
     // The refusal or the success of a condition would tell of the keys that it names.
     case .reads(let scope): try check(scope: scope)
     case .bookkeeping:

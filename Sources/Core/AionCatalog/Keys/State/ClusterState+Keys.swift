@@ -16,6 +16,7 @@ extension ClusterState {
     // The expiries of a database whose keys are hidden must stay.
     guard !ranks.isEmpty else { return }
     removeExpiries(in: range)
+    if !snapshot.indexedPrefixes.isEmpty { removeIndexEntries(ofKeysIn: range) }
     guard !effects.draft.hasRoom(forEntries: ranks.count) else {
       return MetadataRecord.remove(snapshot.metadataRecords.elements(in: range), from: &self)
     }
@@ -87,7 +88,7 @@ extension ClusterState {
   /// Takes keys out of the digest that have left their tree.
   ///
   /// - Returns: The sum of their lengths.
-  private mutating func discard(_ keys: consuming KeyTree) -> Int {
+  mutating func discard(_ keys: consuming KeyTree) -> Int {
     guard !keys.isEmpty else { return 0 }
     var (length, digest) = (0, snapshot.recordDigest)
     keys.elements.forEachLeaf { leaf, _ in

@@ -44,6 +44,7 @@ extension MetadataRecord {
   package static func summarize(from old: Self?, to new: Self?, in state: inout ClusterState) {
     guard let entry = (new ?? old)?.entry else { return }
     state.effects.draft.note(key: entry.key, value: new?.entry.value, in: entry.database)
+    if !state.snapshot.indexedPrefixes.isEmpty { state.updateIndexes(from: old, to: new) }
   }
 }
 

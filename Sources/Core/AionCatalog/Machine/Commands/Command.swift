@@ -198,6 +198,11 @@ public enum Command: Hashable, Sendable {
   /// Reserves numbers of the sequence with this name, none of them below `first`. The control plane
   /// fills in the time.
   indirect case reserveNumbers([UInt8], count: Int, first: Int = 1, at: WallTime? = nil)
+  /// Adds up to 2,000 further keys to an index, and begins it if it does not exist. `createIndex`
+  /// repeats it until the index is built.
+  indirect case buildIndex(IndexDefinition)
+  /// Removes an index, if it exists.
+  indirect case dropIndex(IndexDefinition)
 }
 
 extension Command {
@@ -334,6 +339,8 @@ extension Command {
         DeleteMetadataRange(range: .init(in: id, from: start, before: end)), &target)
     case .reserveNumbers(let name, let count, let first, let time):
       try Visitor.visit(ReserveNumbers(name: name, count: count, first: first, time: time), &target)
+    case .buildIndex(let index): try Visitor.visit(BuildIndex(definition: index), &target)
+    case .dropIndex(let index): try Visitor.visit(DropIndex(definition: index), &target)
     }
   }
 
@@ -357,5 +364,6 @@ extension Command {
     DeleteMetadataPrefix.decoder, OpenRandomSession.decoder, SetMetadataRoom.decoder,
     ClaimKey.decoder, DropHidingKeys.decoder, PutExpiring.decoder, RenewMetadata.decoder,
     ExpireMetadata.decoder, Addition.decoder, DeleteMetadataRange.decoder, ReserveNumbers.decoder,
+    BuildIndex.decoder, DropIndex.decoder,
   ]
 }

@@ -28,6 +28,9 @@ package enum CommandKeys: Hashable, Sendable {
   /// It changes only the sequence with this name, which no read shows. It needs the right to write
   /// a key of that name.
   case drawsNumbers(MetadataKey)
+  /// It changes an index of the keys under this prefix, and none of the keys. It counts as a write
+  /// of the whole prefix, because it decides which writes are refused there.
+  case changesIndex(under: MetadataKey)
 }
 
 /// A change of keys. Settling and rights need only its `span`.
@@ -35,7 +38,8 @@ package enum CommandKeys: Hashable, Sendable {
 /// A case also states all reasons for which its command can be refused: the command's feature
 /// level, the length of the key or value, an unknown database, a full room, and an index other than
 /// `expecting`. `mayRefuseHalfway` relies on that. So a command that has a further reason, or whose
-/// value depends on the stored one, needs a case of its own.
+/// value depends on the stored one, needs a case of its own. An index can refuse any write but an
+/// expiry or a renewal.
 package enum KeyWrite: Hashable, Sendable {
   case put(MetadataKey, value: [UInt8], expecting: LogIndex?)
   case delete(MetadataKey, expecting: LogIndex?)

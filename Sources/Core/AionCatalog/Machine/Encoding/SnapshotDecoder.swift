@@ -16,7 +16,7 @@ package struct SnapshotDecoder: Sendable {
 
     fileprivate func includes(_ kind: RecordKind) -> Bool {
       // An expiry without its key would make the state impossible.
-      let ofKeys = [MetadataRecord.kind, HiddenKey.kind, ExpiryRecord.kind]
+      let ofKeys = [MetadataRecord.kind, HiddenKey.kind, ExpiryRecord.kind, IndexEntry.kind]
       return self == .all || self == .allButKeys && !ofKeys.contains { $0.field == kind.field }
     }
   }

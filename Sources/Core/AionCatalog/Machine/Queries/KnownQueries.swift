@@ -20,6 +20,7 @@ package enum KnownQueries {
     RangeQuery.self,
     CountQuery.self,
     SequenceQuery.self,
+    IndexesQuery.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

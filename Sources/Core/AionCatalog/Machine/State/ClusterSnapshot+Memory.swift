@@ -19,7 +19,9 @@ extension ClusterSnapshot {
   package func extraMemory(of earlier: ClusterSnapshot) -> ByteCount {
     var bytes = earlier.metadataRecords.memory(beside: metadataRecords)
     earlier.expiries.forEachLeaf(missingIn: expiries) { bytes += $0.records.size }
-    for kind in Self.recordKinds where kind != MetadataRecord.self && kind != ExpiryRecord.self {
+    bytes += earlier.indexEntries.memory(beside: indexEntries)
+    let packed: [any StateRecord.Type] = [MetadataRecord.self, ExpiryRecord.self, IndexEntry.self]
+    for kind in Self.recordKinds where !packed.contains(where: { $0 == kind }) {
       bytes += kind.memory(in: earlier, beside: self)
     }
     bytes += earlier.shardPlaces.memory(beside: shardPlaces)

@@ -19,8 +19,12 @@ extension ClusterSnapshot {
 extension Change {
   /// The change with commands that a client of this level knows, and that have the same effect on
   /// its keys. An addition becomes a put of its sum if it has given an expiry to a key that
-  /// existed.
-  package func readable(at level: FeatureLevel) -> Change {
+  /// existed. Nil if the client need not get it at all.
+  package func readable(at level: FeatureLevel) -> Change? {
+    // Its copy has no indexes, and might apply the batch.
+    if level < .keepsIndexes, case .failure(let refusal) = outcome, refusal.mayComeFromIndexes {
+      return plainRefusal
+    }
     guard batch.levels.known > level else { return self }
     guard case .success(var applied) = outcome else { return plainRefusal }
     let topics = Set(summary.topics)
@@ -42,7 +46,26 @@ extension Change {
       }
     }
     change.outcome = .success(applied)
-    return change
+    return change.withoutIndexes
+  }
+
+  /// A batch that changes an index beside other things keeps that command, because nothing tells
+  /// whether the others have changed the state.
+  private var withoutIndexes: Change? {
+    guard case .success(var applied) = outcome, applied.outcomes.count == batch.commands.count
+    else {
+      return self
+    }
+    var change = self
+    let isOfIndexes = batch.commands.allSatisfy { $0.isCondition || $0.changesIndex }
+    for (place, command) in batch.commands.enumerated().reversed()
+    where command.checksRows || isOfIndexes && command.changesIndex {
+      change.batch.commands.remove(at: place)
+      applied.outcomes.remove(at: place)
+    }
+    if isOfIndexes { applied.hasChanges = false }
+    change.outcome = .success(applied)
+    return isOfIndexes && batch.stamp == nil ? nil : change
   }
 
   /// Only the session has changed. Any batch that is refused does the same to it.
@@ -60,7 +83,7 @@ extension Change {
   package func canBeFollowed(knowing level: FeatureLevel) -> Bool {
     guard batch.levels.known > level else { return true }
     // A repetition that has a stamp shows the outcomes of its first batch, and not what that did.
-    return !wasSkippedForKey && readable(at: level).batch.levels.known <= level
+    return !wasSkippedForKey && readable(at: level)?.batch.levels.known ?? level <= level
   }
 
   private var wasSkippedForKey: Bool {
@@ -69,5 +92,13 @@ extension Change {
     case .success(let applied): return applied.index != index
     case .failure(let refusal): return Refusals.keyReused ~= refusal
     }
+  }
+}
+
+extension Command {
+  fileprivate var changesIndex: Bool { if case .changesIndex = keys { true } else { false } }
+
+  fileprivate var checksRows: Bool {
+    if case .check(let condition) = self, case .rows = condition.fact { true } else { false }
   }
 }

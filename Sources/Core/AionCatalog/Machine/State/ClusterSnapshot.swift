@@ -49,6 +49,8 @@ public struct ClusterSnapshot: Sendable {
   package var hiddenKeys = KeyTree()
   package var expiries = ExpiryTree()
   package var sequences = RecordTree<MetadataKey, SequenceRecord>()
+  package var indexRecords = RecordTree<UInt32, IndexRecord>()
+  package var indexEntries = KeyTree()
 
   /// The kind of each tree above, in the order of the field numbers.
   package static let recordKinds: [any StateRecord.Type] = [
@@ -57,7 +59,7 @@ public struct ClusterSnapshot: Sendable {
     PlacementPolicy.self, PolicyAttachment.self, NodeAttributes.self, MetadataRecord.self,
     TxnStart.self, ClusterRecord.self, HostRecord.self, ShardLeadership.self, IdempotentWrite.self,
     KeptRecord.self, PurgeRecord.self, Timeline.self, DiskEvidence.self, IdempotencyClaim.self,
-    HiddenKey.self, ExpiryRecord.self, SequenceRecord.self,
+    HiddenKey.self, ExpiryRecord.self, SequenceRecord.self, IndexRecord.self, IndexEntry.self,
   ]
 
   // Derived from the records above, and never encoded.
@@ -68,6 +70,7 @@ public struct ClusterSnapshot: Sendable {
   package var sessionUses = OrderedTree<SessionUse, Void>()
   package var tableNames = OrderedTree<TableNameKey, Void>()
   package var keyedOrder = OrderedTree<LogIndex, MetadataKey>()
+  package var indexedPrefixes = OrderedTree<MetadataKey, [IndexRecord]>()
   package var keyedLength = ByteCount.zero
   var claimOrder = OrderedTree<LogIndex, IdempotencyClaim.Key>()
   /// The sum of `IdempotencyClaim.length`, and the same for each owner.

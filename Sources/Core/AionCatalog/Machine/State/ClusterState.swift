@@ -18,6 +18,8 @@ package struct ClusterState: Sendable {
   package internal(set) var snapshot: ClusterSnapshot
 
   var effects = Effects()
+  /// Apart from `effects`, so that a batch without indexes need not reset it.
+  var indexEffects = IndexEffects()
   /// A buffer for encoding records into the digest. It is reused to save allocations.
   var scratch = WireWriter(reservingCapacity: 512)
 
@@ -111,7 +113,9 @@ package struct ClusterState: Sendable {
     _ batch: CommandBatch, at index: LogIndex
   ) throws(ClusterError) -> Applied {
     effects.draft.commandCount = batch.commands.count
-    let outcomes = try outcomes(of: batch.commands)
+    let outcomes =
+      snapshot.mayRefuseForIndexes(batch.commands)
+      ? try outcomesWithIndexes(of: batch.commands) : try outcomes(of: batch.commands)
     if effects.changedCatalog { snapshot.catalogVersion = CatalogVersion(index) }
     if effects.changedPlacement { snapshot.placementEpoch = PlacementEpoch(index) }
     return Applied(
@@ -147,6 +151,31 @@ package struct ClusterState: Sendable {
       releaseElsewhere(before.take())
     }
     return outcomes
+  }
+
+  /// Indexes are checked after the last command, so even a lone command must be rolled back.
+  @inline(never)
+  private mutating func outcomesWithIndexes(
+    of commands: [Command]
+  ) throws(ClusterError) -> [CommandOutcome] {
+    indexEffects = IndexEffects()
+    defer { indexEffects = IndexEffects() }
+    var before = snapshot
+    do throws(ClusterError) {
+      let outcomes = try commands.map { command throws(ClusterError) in
+        try command.accept(Applying.self, &self)
+      }
+      try checkIndexes(since: before.metadataLength)
+      let lost =
+        before.keyCount + before.indexEntries.count - snapshot.keyCount
+        - snapshot.indexEntries.count
+      if lost > Self.mostRewrittenKeys { releaseElsewhere(before) }
+      return outcomes
+    } catch {
+      before.checkedEntryTotal = snapshot.checkedEntryTotal
+      snapshot = before
+      throw error
+    }
   }
 
   /// The usual outcomes, allocated once.

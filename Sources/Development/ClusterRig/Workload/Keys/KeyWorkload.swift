@@ -30,8 +30,9 @@ package struct KeyWorkload: Sendable {
 
   private func makeClients() -> [any KeyClient] {
     [
-      TransferClient(), QueueClient(), AdditionClient(), SequenceClient(), CancellingClient(),
-      ListingClient(), ObservingClient(), ExpiringClient(mayShiftClocks: mayShiftClocks),
+      TransferClient(), QueueClient(), PickingClient(), AdditionClient(), SequenceClient(),
+      CancellingClient(), ListingClient(), ObservingClient(),
+      ExpiringClient(mayShiftClocks: mayShiftClocks),
       // The timeout grows with the time of an fsync, and a hold must outlast several of those.
       HoldingClient(ttl: timeout / 30),
     ]

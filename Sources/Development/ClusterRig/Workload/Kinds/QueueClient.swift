@@ -64,7 +64,10 @@ package struct QueueChecker: Sendable {
   private var acknowledged: [Int: Int] = [:]
   private var openPops = 0
 
-  package init() {}
+  private let isOrdered: Bool
+
+  /// - Parameter isOrdered: Without it, an item may overtake another.
+  package init(isOrdered: Bool = true) { self.isOrdered = isOrdered }
 
   /// - Returns: The item to push.
   package mutating func beginPush() -> Int {
@@ -100,6 +103,7 @@ package struct QueueChecker: Sendable {
         throw WrongAnswer("item \(item) was popped twice, or never pushed")
       }
       acknowledged[item] = nil
+      guard isOrdered else { return }
     }
     let passed = acknowledged.filter { $0.value < item ?? pop }.keys.sorted()
     guard passed.count <= openPops else {

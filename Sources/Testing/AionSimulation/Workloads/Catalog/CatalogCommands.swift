@@ -49,6 +49,9 @@ package struct CatalogCommands {
     if level >= .expiresKeys, generator.below(5) == 0 {
       return keys.batch(at: now, level: level, &generator)
     }
+    if level >= .keepsIndexes, generator.below(8) == 0 {
+      return IndexCommands().batch(at: now, &generator)
+    }
     if level >= .checksRanges, generator.below(10) == 0 {
       return tables.transaction(&generator)
     }

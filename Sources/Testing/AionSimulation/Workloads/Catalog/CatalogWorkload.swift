@@ -202,6 +202,7 @@ package struct CatalogWorkload: Workload {
     }
     return view.shards().lazy.compactMap { complaint(about: $0, in: view) }.first
       ?? view.tables().lazy.compactMap { complaint(about: $0, in: view) }.first
+      ?? view.flawOfIndexes
   }
 
   private func complaint(about table: TableDescriptor, in view: ClusterSnapshot) -> String? {

@@ -25,6 +25,20 @@ extension MetadataRange: ListedRange {
   }
 }
 
+/// An entry has the log index of its key, so the same holds for rows.
+extension IndexRange: ListedRange {
+  package func fingerprint(in state: ClusterSnapshot) -> UInt64 {
+    var writer = WireWriter()
+    encode(into: &writer)
+    writer.varint(4, UInt64(entries(in: state)?.count ?? 0))
+    return writer.fingerprint
+  }
+
+  package func hasWrite(after index: LogIndex, in state: ClusterSnapshot) -> Bool {
+    entries(in: state)?.highestIndex ?? .zero > index
+  }
+}
+
 /// A whole list of the catalog. Its items also show parts of other records, as a node shows its
 /// number of replicas, so the fingerprint covers those. Long trees count by their version.
 package enum CatalogRange: ListedRange {

@@ -31,6 +31,13 @@ struct CheckCondition: CatalogCommand {
         "before": range.end.map { .text($0.escaped) }, "count": .number(Int64(count)),
         "highestIndex": .identity(highest),
       ]
+    case .rows(let rows, let count, let highest):
+      [
+        "prefix": .text(rows.index.prefix.bytes.escaped), "by": .text(rows.index.fieldList),
+        "from": .text(rows.positions.start.escaped),
+        "before": rows.positions.end.map { .text($0.escaped) }, "count": .number(Int64(count)),
+        "highestIndex": .identity(highest),
+      ]
     case .database(.id(let id), let record):
       ["database": .identity(id), "id": .identity(record?.id)]
     case .database(.name(let name), let record): ["name": .text(name), "id": .identity(record?.id)]

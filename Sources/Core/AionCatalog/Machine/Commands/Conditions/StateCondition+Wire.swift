@@ -23,6 +23,12 @@ extension StateCondition {
         fields.sint(2, Int64(count))
         if let highest { fields.alwaysVarint(3, highest.rawValue) }
       }
+    case .rows(let rows, let count, let highest):
+      writer.message(6) { fields in
+        fields.message(1) { rows.encode(into: &$0) }
+        fields.sint(2, Int64(count))
+        if let highest { fields.alwaysVarint(3, highest.rawValue) }
+      }
     case .database(let reference, let record):
       writer.message(3) { fields in
         switch reference {
@@ -57,6 +63,10 @@ extension StateCondition {
       // Level 5 skips this field beside one that it knows, so it comes last here, too.
       fact = .range(
         try MetadataRange(fields.required(1)), count: Int(try fields.signed(2) ?? 0),
+        highest: try fields.has(3) ? LogIndex(try fields.number(3)) : nil)
+    } else if try !message.has(4), let fields = try message.message(6) {
+      fact = .rows(
+        try IndexRange(fields.required(1)), count: Int(try fields.signed(2) ?? 0),
         highest: try fields.has(3) ? LogIndex(try fields.number(3)) : nil)
     } else {
       let fields = try message.required(4)

@@ -13,6 +13,9 @@ public struct StateCondition: Hashable, Sendable {
     case prefix(MetadataKey, count: Int, highest: LogIndex)
     /// As `prefix`. Without a highest index, only the count is checked.
     indirect case range(MetadataRange, count: Int, highest: LogIndex?)
+    /// As `range`, for the rows of an index. An entry has the log index of its key, so this covers
+    /// the values, too.
+    indirect case rows(IndexRange, count: Int, highest: LogIndex?)
     indirect case database(DatabaseReference, is: DatabaseDescriptor?)
     indirect case table(TableName, is: RelationID?)
   }
@@ -85,13 +88,18 @@ public struct StateCondition: Hashable, Sendable {
     case .key(let key, _): .keys(.key(key))
     case .prefix(let prefix, _, _): .keys(.prefix(prefix))
     case .range(let range, _, _): .keys(.range(range))
+    case .rows(let rows, _, _): .keys(.prefix(rows.index.prefix))
     case .database, .table: .catalog
     }
   }
 
   /// The feature level from which on a batch can have it.
   package var level: FeatureLevel {
-    if case .range = fact { .checksRanges } else { .checksConditions }
+    switch fact {
+    case .key, .prefix, .database, .table: .checksConditions
+    case .range: .checksRanges
+    case .rows: .keepsIndexes
+    }
   }
 }
 
@@ -107,6 +115,11 @@ extension StateCondition {
       let run = state.metadataRecords.elements(in: range)
       return Self(
         .range(range, count: run.count, highest: highest.map { _ in run.highestIndex }))
+    case .rows(let rows, _, let highest):
+      // No count fits an index that is not built.
+      let run = rows.entries(in: state)
+      return Self(
+        .rows(rows, count: run?.count ?? -1, highest: highest.flatMap { _ in run?.highestIndex }))
     case .database(.id(let id), _): return Self(.database(.id(id), is: state.database(id)))
     case .database(.name(let name), _):
       return Self(.database(.name(name), is: state.database(named: name)))
@@ -122,6 +135,7 @@ extension StateCondition {
     case .key(let key, _): try key.check(as: "key")
     case .prefix(let prefix, _, _): try prefix.check(as: "prefix")
     case .range, .database(.id, _): break
+    case .rows(let rows, _, _): try rows.index.check()
     case .database(.name(let name), _): try NameRule.database.check(name)
     case .table(let table, _):
       try table.name.check(as: "the name of a table")
@@ -138,6 +152,10 @@ extension StateCondition {
     } else if case .range(let range, _, .some) = fact {
       entries += state.metadataRecords.elements(in: range).count
       try require(entries, atMost: Limits.checkedEntries, "entries in checked ranges")
+    } else if case .rows(let rows, _, let highest) = fact {
+      let count = try rows.requireEntries(in: state).count
+      if highest != nil { entries += count }
+      try require(entries, atMost: Limits.checkedEntries, "entries in checked ranges")
     }
     guard holds(in: state) else { throw Refusals.conditionFailed(words) }
   }
@@ -149,6 +167,7 @@ extension StateCondition {
       return state.metadataIndex(of: key) == index && state.hasMetadata(in: key.database)
     case .prefix(let prefix, _, _): return isCurrent && state.hasMetadata(in: prefix.database)
     case .range(let range, _, _): return isCurrent && state.hasMetadata(in: range.database)
+    case .rows(_, let count, _): return isCurrent && count >= 0
     case .database(_, let expected?):
       // The equality of strings depends on the version of Unicode.
       guard case .database(_, let found?) = updated(to: state).fact else { return false }
@@ -166,6 +185,8 @@ extension StateCondition {
       "\(prefix.wordsAsPrefix) has count \(count) and highest index \(highest)"
     case .range(let range, let count, let highest):
       "\(range.words) has count \(count)" + (highest.map { " and highest index \($0)" } ?? "")
+    case .rows(let rows, let count, let highest):
+      "\(rows.words) has count \(count)" + (highest.map { " and highest index \($0)" } ?? "")
     case .database(.id(let id), let record): "database \(id) \(Self.words(for: record))"
     case .database(.name(let name), let record):
       "database \(name.quoted) \(Self.words(for: record))"

@@ -1,0 +1,195 @@
+public import AionModel
+import AionText
+
+// Keeps the entries of indexes equal to their keys. A change of a key never fails here. It notes
+// what is wrong, and the batch is refused and rolled back after its last command. So two keys can
+// swap their unique values.
+
+/// What a batch has done to indexes so far.
+struct IndexEffects {
+  /// The most entries that one batch may change.
+  static var mostChanges: Int { 65_536 }
+  /// The most keys that a batch may delete by ranges that leave other keys of their prefix.
+  static var mostRangeDeletions: Int { 10_000 }
+
+  /// The first reason to refuse the batch.
+  var refusal: ClusterError?
+  var changes = 0
+  var rangeDeletions = 0
+  /// In bytes of the room.
+  var growth = 0
+  /// The values that must be unique at the end, each with the key that has got it.
+  var uniques: [(index: IndexRecord, fields: [UInt8], key: MetadataKey, isOfBuild: Bool)] = []
+}
+
+extension ClusterSnapshot {
+  /// Whether indexes could refuse these commands after they have changed the state. An expiry is
+  /// never refused.
+  func mayRefuseForIndexes(_ commands: [Command]) -> Bool {
+    guard !indexedPrefixes.isEmpty else { return commands.contains(where: \.buildsIndex) }
+    return commands.contains { command in
+      switch command.keys {
+      case .writes(.expire), .writes(.renew): false
+      case .writes(let write): !indexedPrefixes(in: write.span).isEmpty
+      case .changesIndex: true
+      case .bookkeeping, .catalog, .reads, .dropsDatabase, .undropsDatabase, .purgesDatabase,
+        .drawsNumbers:
+        false
+      }
+    }
+  }
+}
+
+extension ClusterState {
+  @inline(never)
+  mutating func updateIndexes(from old: MetadataRecord?, to new: MetadataRecord?) {
+    guard let key = (new ?? old)?.key else { return }
+    for index in snapshot.indexes(over: key) where index.covers(key) {
+      update(index, from: old, to: new)
+    }
+  }
+
+  mutating func update(
+    _ index: IndexRecord, from old: MetadataRecord?, to new: MetadataRecord?,
+    isOfBuild: Bool = false
+  ) {
+    let before = old.flatMap { try? index.definition.fieldBytes(of: $0.entry.value) }
+    let after = new.flatMap { fields(of: $0, in: index) }
+    var isChanged = false
+    if let old, let before, before != after {
+      let key = IndexEntry(of: index, fields: before, for: old.entry).key
+      if let removed = snapshot.indexEntries.removeValue(forKey: key) {
+        forget(removed)
+        isChanged = true
+      }
+    }
+    if let new, let after {
+      let entry = IndexEntry(of: index, fields: after, for: new.entry)
+      let stored = entry.stored(with: entry.hash(using: &scratch))
+      addToDigest(stored.hash)
+      countIndexBytes(entry.record.length)
+      if let replaced = snapshot.indexEntries.updateValue(stored, forKey: entry.key) {
+        forget(replaced)
+      }
+      if index.definition.isUnique, before != after {
+        indexEffects.uniques.append((index, after, new.key, isOfBuild))
+      }
+      isChanged = true
+    }
+    if isChanged { indexEffects.changes += 1 }
+  }
+
+  /// Nil if the key gets no entry.
+  private mutating func fields(of record: MetadataRecord, in index: IndexRecord) -> [UInt8]? {
+    do throws(IndexDefinition.Flaw) {
+      guard let fields = try index.definition.fieldBytes(of: record.entry.value) else { return nil }
+      let length = fields.count + record.entry.key.count - index.definition.prefix.bytes.count
+      guard length > Limits.metadataKeyLength.bytes else { return fields }
+      throw IndexDefinition.Flaw(words: "its fields and its key take \(length) bytes, and 1024 fit")
+    } catch {
+      refuse(Refusals.notIndexable((record.key.words, index.definition.words, error.words)))
+      return nil
+    }
+  }
+
+  private mutating func forget(_ entry: Digested<MetadataRecord>) {
+    removeFromDigest(entry.hash)
+    countIndexBytes(-entry.record.length)
+  }
+
+  private mutating func countIndexBytes(_ growth: Int) {
+    snapshot.countKeys(growth, of: .cluster)
+    indexEffects.growth += growth
+  }
+
+  private mutating func refuse(_ refusal: @autoclosure () -> ClusterError) {
+    if indexEffects.refusal == nil { indexEffects.refusal = refusal() }
+  }
+
+  /// Call it before the keys of the range are removed.
+  @inline(never)
+  mutating func removeIndexEntries(ofKeysIn range: MetadataRange) {
+    for prefix in snapshot.indexedPrefixes(in: .range(range)) {
+      let all = MetadataRange(under: prefix)
+      let count = snapshot.metadataRecords.elements(in: range.clamped(to: all)).count
+      guard count < snapshot.metadataRecords.elements(in: all).count else {
+        for index in snapshot.indexes(over: prefix) { removeEntries(of: index) }
+        continue
+      }
+      indexEffects.rangeDeletions += count
+      guard indexEffects.rangeDeletions <= IndexEffects.mostRangeDeletions else {
+        return refuse(Refusals.tooManyIndexedKeys(prefix.bytes.escaped))
+      }
+      for (_, stored) in snapshot.metadataRecords.elements(in: range.clamped(to: all)) {
+        updateIndexes(from: stored.record, to: nil)
+      }
+    }
+  }
+
+  mutating func removeEntries(of index: IndexRecord) {
+    let ranks = snapshot.indexEntries.elements(under: index.entryKey([])).indices
+    removeIndexEntries(at: ranks)
+  }
+
+  mutating func removeIndexEntries(at ranks: Range<Int>) {
+    guard !ranks.isEmpty else { return }
+    let entries = snapshot.indexEntries.extract(ranks: ranks)
+    countIndexBytes(-discard(entries))
+  }
+
+  /// Call it after the last command of a batch.
+  ///
+  /// - Parameter length: What all metadata took before the batch.
+  func checkIndexes(since length: ByteCount) throws(ClusterError) {
+    if let refusal = indexEffects.refusal { throw refusal }
+    try require(indexEffects.changes, atMost: IndexEffects.mostChanges, "index entries of a batch")
+    for (index, fields, key, isOfBuild) in indexEffects.uniques {
+      let equal = snapshot.indexEntries.elements(under: index.entryKey(fields))
+      guard equal.count > 1 else { continue }
+      // A writer may have no right to learn the other key.
+      let keys = equal.prefix(2).map { _, stored in
+        let entry = stored.record.entry
+        let bytes = IndexEntry.key(
+          at: entry.key, value: entry.value, under: index.definition.prefix)
+        return MetadataKey(database: .cluster, bytes: bytes).words
+      }
+      let named = isOfBuild ? keys : [key.words, "another key"]
+      throw Refusals.duplicate((named.joined(separator: " and "), index.definition.words))
+    }
+    if indexEffects.growth > 0, snapshot.metadataLength > length {
+      try require(
+        snapshot.metadataLength.bytes, atMost: snapshot.metadataRoom.bytes, ClusterError.allMetadata
+      )
+    }
+  }
+}
+
+extension Refusals {
+  /// Two keys would have the same fields in a unique index.
+  public static let duplicate = NamedRefusal("ZA147") {
+    (duplicate: (keys: String, index: String)) in
+    "\(duplicate.keys) would have the same value in the \(duplicate.index)"
+  }
+
+  /// A value under an indexed prefix is no JSON object, or has no usable value in a field.
+  public static let notIndexable = NamedRefusal("ZA148") {
+    (value: (key: String, index: String, reason: String)) in
+    "\(value.key) does not fit the \(value.index), because \(value.reason); change the value, or "
+      + "drop the index"
+  }
+
+  /// The deletion of a range would have to find too many index entries one by one.
+  package static let tooManyIndexedKeys = NamedRefusal("ZA150") { (prefix: String) in
+    "a batch may delete 10000 of the indexed keys under \"\(prefix)\" by ranges, or all of them; "
+      + "delete smaller ranges, or drop the index meanwhile"
+  }
+}
+
+extension ClusterError {
+  /// Whether a state without indexes might have accepted the batch, or refused it in other words.
+  var mayComeFromIndexes: Bool {
+    Refusals.duplicate ~= self || Refusals.notIndexable ~= self
+      || Refusals.tooManyIndexedKeys ~= self
+      || Refusals.overLimit ~= self || Refusals.invalidArgument ~= self
+  }
+}
