@@ -9,11 +9,13 @@ extension RefusalTextTests {
     Sample(
       name: "duplicate", sqlState: "ZA147",
       message: #"metadata "i/2" and another key would have the same value in the unique index "#
-        + #"of "i/" by a"#, before: start + [.buildIndex(index)], refused: .put("i/2", #"{"a":1}"#)),
+        + #"of "i/" by a"#,
+      before: start + [.buildIndex(index)], refused: .put("i/2", #"{"a":1}"#)),
     Sample(
       name: "duplicate", sqlState: "ZA147",
       message: #"metadata "i/1" and metadata "i/2" would have the same value in the unique index "#
-        + #"of "i/" by a"#, before: start + [.put("i/2", #"{"a":1}"#)], refused: .buildIndex(index)),
+        + #"of "i/" by a"#,
+      before: start + [.put("i/2", #"{"a":1}"#)], refused: .buildIndex(index)),
     unfit("7", "it is no JSON object"), unfit("{}", "it lacks the field a"),
     unfit(
       #"{"a":[]}"#, "its field a is no string, Boolean, or number with an exponent below 10^9"),

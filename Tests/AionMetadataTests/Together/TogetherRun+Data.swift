@@ -33,8 +33,14 @@ extension TogetherRun {
 
   private func undo(changeAt place: Int) async throws {
     let change = model.changes[place]
-    try await undo(change.index...change.index, under: change.prefix)
-    model.undo(changeAt: place, now: now)
+    var undone = model
+    undone.undo(changeAt: place, now: now)
+    do {
+      try await undo(change.index...change.index, under: change.prefix)
+      model = undone
+    } catch Refusals.duplicate {
+      try require(undone.hasJobsOfOneRank, equals: true, "whether the undo makes a duplicate")
+    }
     try await compare()
   }
 
@@ -90,10 +96,12 @@ extension TogetherRun {
   }
 
   private func watch() async throws {
-    let listing = try await plane.list(Self.everything, limit: .max)
+    let listing = try await plane.metadata(prefix: []).entries.map {
+      (String(decoding: $0.key, as: UTF8.self), String(decoding: $0.value, as: UTF8.self))
+    }
     let index = try await plane.put(0, at: "watched", in: Self.everything)
     var own = watcher.take() ?? TogetherWatcher(on: plane)
-    var wanted = Dictionary(uniqueKeysWithValues: listing.map { ($0.key, "\($0.value)") })
+    var wanted = Dictionary(uniqueKeysWithValues: listing)
     wanted["watched"] = "0"
     try require(await own.values(through: index), equals: wanted, "the watcher's copy")
     watcher = own
@@ -144,7 +152,10 @@ extension TogetherRun {
     let before = model.entries
     model.expire(at: now)
     for key in before.keys.sorted() {
-      let value = try? await [plane.get(key, from: Self.everything)]
+      let value = try? await [
+        key.hasPrefix("job/")
+          ? plane.get(key, from: Keyspace<Job>(""))?.rank : plane.get(key, from: Self.everything)
+      ]
       if value == nil, model.entries[key] == nil { continue }
       try require(value, equals: [model.entries[key]?.value], "\(key) on a full disk")
     }
@@ -204,6 +215,8 @@ extension TogetherRun {
     let file = try ExportFile(at: await export())
     try await reopen { store.moveToEmptyDisk() }
     try await KeyImport(file, into: .cluster, on: plane).write(to: plane)
+    try require(store.state.indexRecords.count, equals: 0, "the indexes of an export")
+    try await createIndexes()
     model.shop = nil
     model.forgetChanges()
   }

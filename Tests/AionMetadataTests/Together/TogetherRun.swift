@@ -10,7 +10,7 @@ final class TogetherRun {
 
   static let everything = Keyspace<Int>("")
   /// The prefixes that the model has. Locks and renewed keys are checked where they are written.
-  static let prefixes = ["account/", "fs/", "login/", "n/"]
+  static let prefixes = ["account/", "fs/", "job/", "login/", "n/"]
 
   let store: TogetherStore
   var model = TogetherModel()
@@ -36,10 +36,13 @@ final class TogetherRun {
     for (key, entry) in model.entries.sorted(by: { $0.key < $1.key }) {
       try await plane.put(entry.value, at: key, in: Self.everything)
     }
+    try await createIndexes()
   }
 
   func play(steps: Int) async throws {
-    let choices = (writeSteps + dataSteps).flatMap { repeatElement($0, count: $0.weight) }
+    let choices = (writeSteps + indexSteps + dataSteps).flatMap {
+      repeatElement($0, count: $0.weight)
+    }
     for _ in 0..<steps {
       let step = pick(choices)
       trace.append("\(step.name) on \(store.isMember ? "a member" : "an embedded store")")
@@ -59,6 +62,7 @@ final class TogetherRun {
       try require(await storedEntries(under: "", in: shopID), equals: shop, "the database's keys")
     }
     try checkInvariants()
+    try await compareIndexes()
   }
 
   func checkInvariants() throws {
@@ -81,7 +85,9 @@ final class TogetherRun {
       MetadataQuery(prefix: MetadataKey(database: database, bytes: Array(prefix.utf8))))
     return Dictionary(
       uniqueKeysWithValues: page.entries.map { entry in
-        let value = Int(String(decoding: entry.value, as: UTF8.self)) ?? .min
+        // The only number of a job is its rank.
+        let digits = entry.value.filter("-0123456789".utf8.contains)
+        let value = Int(String(decoding: digits, as: UTF8.self)) ?? .min
         return (
           String(decoding: entry.key, as: UTF8.self),
           Entry(value: value, deadline: entry.expiry?.deadline)

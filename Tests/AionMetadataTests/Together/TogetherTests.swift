@@ -10,8 +10,8 @@ import Testing
 /// opened embedded or as a lone member, and the steps call the code of `aionctl` and `aionlog`.
 ///
 /// Transfers must keep their sum, counters must match what they count, and no id may come twice.
-/// The test also fails if the histories never use some command or record on keys, so add a step for
-/// each new one.
+/// Each index must equal one that is computed afresh. The test also fails if the histories never
+/// use some command or record on keys, so add a step for each new one.
 @Suite("All features on keys together", .serialized, .timeLimit(.minutes(30)))
 struct TogetherTests {
   /// The highest fields of release 0.8.0. A later command or record counts as one on keys, unless

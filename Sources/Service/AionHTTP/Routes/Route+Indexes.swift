@@ -49,7 +49,7 @@ extension Write {
   static let indexes: [Write] = [
     Write(
       "buildIndex", .POST, "/indexes",
-      "Add further keys to an index, and begin it if it is new. Repeat it until hasChanges is false.",
+      "Begin an index, or add further keys to it. Repeat it until hasChanges is false.",
       draft: { try $0.changeOfIndex(Command.buildIndex) }),
     Write(
       "dropIndex", .DELETE, "/indexes", "Remove an index, and leave its keys.",
