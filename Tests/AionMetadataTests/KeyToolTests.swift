@@ -37,7 +37,7 @@ final class KeyToolTests {
       #expect(refusal.contains(#""j/b" and metadata "j/d""#))
       try await server.metadata("index create j/ --by s,n")
       let indexes = try await server.metadata("index list --json")
-      #expect(indexes.contains(#"{"prefix":"j/","by":"s,n","unique":false,"built":true}"#))
+      #expect(indexes.contains(#"{"built":true,"by":"s,n","prefix":"j/","unique":false}"#))
       let rows = try await server.metadata(#"list j/ --by s,n --equal "new" --before 200"#)
       #expect(rows.matches(of: #/j/(.)/#).map(\.1) == ["b", "d", "a"])
       for wrong in ["--by s,n --equal new", "--from 1", "--by s:time", "--by s --after a"] {

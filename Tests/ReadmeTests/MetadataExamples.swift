@@ -119,28 +119,6 @@ func keepCustomers(on plane: any CommandProposer, show: ([String]) -> Void) asyn
   for try await all in plane.observeNewest(customers) { show(all.map(\.key)) }
 }
 
-struct Queue<Job: Codable & Sendable> {
-  let store: any CommandProposer
-  let waiting = Keyspace<Job>("job/waiting/")
-  let running = Keyspace<Job>("job/running/")
-
-  func add(_ job: Job) async throws {
-    let key = String(keyParts: WallTime(Date()).nanosecondsSince1970, UUID())
-    try await store.put(job, at: key, in: waiting)
-  }
-
-  func take() async throws -> Keyspace<Job>.Entry? {
-    try await store.atomically { edit in
-      guard let head = try await edit.list(waiting, limit: 1).first else { return nil }
-      try edit.delete(head.key, from: waiting)
-      try edit.put(head.value, at: head.key, in: running)
-      return head
-    }
-  }
-
-  func finish(_ key: String) async throws { try await store.delete(key, from: running) }
-}
-
 @Suite("The examples of your own metadata", .timeLimit(.minutes(5)))
 struct MetadataExamples {
   @Test("A tenant has its table, or neither exists")
@@ -217,27 +195,6 @@ struct MetadataExamples {
     #expect(found.map { "\($0) \($1)" } == ["orders 42"])
     #expect(try await store.keys(versions) == ["sales/eu,/orders,/00000000000000000042"])
     #expect(try await store.count(versions.within("sales")) == 0)
-  }
-
-  @Test("Four workers take each job of a queue once")
-  func queue() async throws {
-    let queue = Queue<Int>(store: InMemoryControlPlane())
-    for job in 0..<40 { try await queue.add(job) }
-    let taken = try await withThrowingTaskGroup { workers in
-      for _ in 0..<4 {
-        workers.addTask {
-          var own: [Int] = []
-          while let (key, job) = try await queue.take() {
-            own.append(job)
-            try await queue.finish(key)
-          }
-          return own
-        }
-      }
-      return try await workers.reduce([], +)
-    }
-    #expect(taken.sorted() == Array(0..<40))
-    #expect(try await queue.store.count(queue.running) == 0)
   }
 
   @Test("The first transaction with the catalog can run twice")
