@@ -37,7 +37,8 @@ struct AionBench: AsyncParsableCommand {
     subcommands: [
       AgentsBenchmark.self, HostsBenchmark.self, HTTPBenchmark.self, ClusterBenchmark.self,
       CommitBenchmark.self, CountersBenchmark.self, StoreBenchmark.self, FollowerBenchmark.self,
-      HoldsBenchmark.self, HotPathRun.self, InstructionsBenchmark.self, CallsBenchmark.self,
+      HoldsBenchmark.self, HotPathRun.self, IndexesBenchmark.self, InstructionsBenchmark.self,
+      CallsBenchmark.self,
       KeysBenchmark.self, GrowthRun.self, OpeningRun.self, PeerRun.self, PeersBenchmark.self,
       PlacementBenchmark.self, QueriesBenchmark.self, RecoverBenchmark.self,
       CacheBenchmark.self, SpaceBenchmark.self, TablesBenchmark.self,
