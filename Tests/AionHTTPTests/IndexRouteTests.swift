@@ -1,4 +1,5 @@
 import AionServer
+import ClusterRig
 import Testing
 
 @Suite("Indexes over HTTP", .serialized, .timeLimit(.minutes(5)))
@@ -36,7 +37,8 @@ struct IndexRouteTests {
       #expect(try await keys(rows + "&equal=%22new%22&before=200&reversed=true", on: web) == "ab")
       #expect(try await keys(rows + "&equal=%22new%22,4", on: web) == "b")
       for wrong in ["equal=new", "equal=1,2,3", "equal=1,2&from=3", "from=null", "from=1,2"] {
-        #expect(try await web("\(rows)&\(wrong)")["sqlState"] == "ZA003", "\(wrong)")
+        let answer = try await web("\(rows)&\(wrong)")
+        #expect(answer["sqlState"] == "ZA003", "\(wrong)")
       }
     }
   }
@@ -49,7 +51,8 @@ struct IndexRouteTests {
       try await put("e", "new", 10, on: web)
       try await web.ok("DELETE /v1/metadata/j/d")
       let escaped = next.utf8.map { "%" + [$0].hexadecimal }.joined()
-      #expect(try await keys("\(line)&after=\(escaped)", on: web) == (isReversed ? "bd" : "ac"))
+      let rest = try await keys("\(line)&after=\(escaped)", on: web)
+      #expect(rest == (isReversed ? "bd" : "ac"))
     }
   }
 

@@ -1,5 +1,6 @@
 import AionServer
 import Foundation
+import ServerSupport
 import Testing
 
 @Suite(

@@ -26,7 +26,7 @@ struct IndexExamples {
     let store = InMemoryControlPlane()
     for (id, (city, age)) in [("Oslo", 40), ("Oslo", 9), ("Oslo", 18), ("Bergen", 30)].enumerated()
     {
-      try await store.put(Person(name: "", city: city, age: age), at: id, in: people)
+      try await store.put(Person(name: "", city: city, age: age, email: nil), at: id, in: people)
     }
     try await store.createIndex(byCity)
 
@@ -55,7 +55,7 @@ struct IndexExamples {
 
   @Test("A migration that is interrupted and started again changes each value")
   func migration() async throws {
-    @Sendable func migrate(on store: some CommandProposer) async throws -> [[String]] {
+    @Sendable func migrate(on store: any CommandProposer) async throws -> [[String]] {
       struct OldContact: Codable { var phone: String }
       struct Contact: Codable { var phones: [String] }
       let contacts = Keyspace<Contact>("contact/")

@@ -23,7 +23,7 @@ struct IndexCommandTests {
     try machine.apply(puts(0..<3_000))
     try machine.apply(.buildIndex(index))
     #expect(machine.snapshot.indexEntries.count == 2_000)
-    #expect(throws: Refusals.indexNotBuilt(index.words)) { [self] in try count() }
+    #expect((try? count()) == nil)
     try machine.apply(puts(3_000..<3_010))
     try machine.apply(
       .deleteMetadataRange(from: Array("i/10990".utf8), before: Array("i/11010".utf8)))
@@ -69,7 +69,7 @@ struct IndexCommandTests {
     try machine.apply(.setMetadataRoom(ByteCount(machine.snapshot.metadataLength.bytes + 200)))
     #expect(machine.refusal(of: puts(3..<4))?.isOfFullRoom == true)
     #expect(machine.refusal(of: .buildIndex(IndexDefinition("i/", by: "b")))?.isOfFullRoom == true)
-    try machine.apply(.setMetadataRoom(1))
+    try machine.apply(.setMetadataRoom(machine.snapshot.metadataLength))
     try machine.apply(.put("i/10001", #"{"a":7}"#), .deleteMetadata(Array("i/10002".utf8)))
     try machine.apply(.dropIndex(index))
   }

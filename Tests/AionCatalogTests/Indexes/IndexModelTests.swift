@@ -65,7 +65,7 @@ struct IndexModelTests {
         return nil
       }
       values[String(decoding: key.bytes, as: UTF8.self)] = nil
-      return .expireMetadata(key.bytes, since: stored.record.since)
+      return .expireMetadata(key.bytes, in: .cluster, since: stored.record.since)
     }
   }
 
@@ -116,7 +116,7 @@ struct IndexModelTests {
 
   private func compare(_ state: ClusterSnapshot, with model: Model, _ context: Comment) throws {
     try #require(state.flawOfIndexes == nil, context)
-    try #require(state.keyCount == model.values.count, context)
+    try #require(state.metadataRecords.count == model.values.count, context)
     for index in [Self.unique, Self.partial] {
       let page = try? index.entries(equalTo: [], from: nil, before: nil)
         .page(of: state, isReversed: false, limit: .max)

@@ -89,7 +89,8 @@ struct TableBackupTests {
     let state = CommandGenerator.fullState(seed: seed)
     let nodes = Set(state.shards().flatMap(\.placements).map(\.node)).sorted()
     for database in state.databases() {
-      let log = InMemoryLog()
+      // The clock decides how far a sequence may be raised.
+      let log = InMemoryLog.byWallClock()
       let hosts = [.raiseFeatureLevel(to: 2)] + Command.host("h")
       _ = try log.propose(CommandBatch(nodes.map { .upsertNode($0) } + hosts))
       let plan = try await log.restoreDatabase(

@@ -105,15 +105,21 @@ struct KeyRightsTests {
   @Test("Of all queries it may ask those on keys, and each part of a transaction is checked")
   func queries() {
     let names = KnownQueries.all.map { $0.name }
-    #expect(names.count == 18, "decide whether the role keys may ask the new query")
+    #expect(names.count == 19, "decide whether the role keys may ask the new query")
     let own = MetadataKey(database: .cluster, bytes: bytes("plans/"))
     let foreign = MetadataKey(database: .cluster, bytes: bytes("p"))
+    func rows(under key: MetadataKey) -> IndexRange {
+      IndexRange(MetadataRange(under: own), of: IndexDefinition(prefix: key.bytes, fields: []))
+    }
     let parts: [(inout CheckedRead, MetadataKey) -> Void] = [
       { $0.conditions = [StateCondition(.key($1, index: 0))] },
       { $0.subject = .key($1) },
       { $0.subject = .prefix($1, after: nil) },
       { $0.subject = .listing(RangeQuery(MetadataRange(under: $1))) },
       { $0.subject = .counts([MetadataRange(under: own), MetadataRange(under: $1)]) },
+      { $0.subject = .rows(rows(under: $1), isReversed: false, limit: 1) },
+      { $0.subject = .rowCount(rows(under: $1)) },
+      { $0.conditions = [StateCondition(.rows(rows(under: $1), count: 0, highest: nil))] },
     ]
     func queries(of key: MetadataKey) -> [any StateQuery] {
       let range = MetadataRange(under: key)
@@ -124,7 +130,7 @@ struct KeyRightsTests {
       }
       return reads + [
         MetadataQuery(key: key), MetadataQuery(prefix: key), RangeQuery(range),
-        CountQuery(of: range),
+        CountQuery(of: range), IndexesQuery(under: key.bytes),
       ]
     }
     for query in queries(of: own) { #expect(throws: Never.self) { try billing.check(query) } }

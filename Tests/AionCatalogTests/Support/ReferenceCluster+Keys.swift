@@ -8,7 +8,7 @@ struct ReferenceExpiry: Equatable {
   var since: LogIndex
 }
 
-// Expiries, additions, ranges and sequences.
+// Expiries, additions, ranges, sequences and indexes.
 extension ReferenceCluster {
   mutating func applyToKeys(
     _ command: Command, at index: UInt64
@@ -17,6 +17,7 @@ extension ReferenceCluster {
     if case .addToMetadata(_, _, _, _, _, let expiry?) = command, expiry.isForExistingKey {
       level = 8
     }
+    if case .changesIndex = command.keys { level = 8 }
     if featureLevel < level { throw .needsFeatureLevel(level, current: featureLevel) }
     switch command {
     case .putExpiring(let bytes, let value, let database, let expected, let expiry):
@@ -53,6 +54,8 @@ extension ReferenceCluster {
       }
     case .reserveNumbers(let name, let count, let first, let time):
       return .reserved(first: try reserve(count, of: name, from: first, at: time, Int(index)))
+    case .buildIndex(let definition): extras.indexes.insert(definition)
+    case .dropIndex(let definition): extras.indexes.remove(definition)
     default: Issue.record("ReferenceCluster lacks the rules of \(command.kind)")
     }
     return .done

@@ -62,12 +62,8 @@ extension ReferenceCluster {
     case .dropKeeping, .dropHidingKeys, .undrop, .purge, .barNode:
       try applyToDrops(command, at: index)
     case .putExpiring, .renewMetadata, .expireMetadata, .addToMetadata, .deleteMetadataRange,
-      .reserveNumbers:
+      .reserveNumbers, .buildIndex, .dropIndex:
       return try applyToKeys(command, at: index)
-    case .buildIndex(let definition), .dropIndex(let definition):
-      if featureLevel < 8 { throw .needsFeatureLevel(8, current: featureLevel) }
-      extras.indexes.remove(definition)
-      if case .buildIndex = command { extras.indexes.insert(definition) }
     default:
       if featureLevel < 2 { throw .needsFeatureLevel(2, current: featureLevel) }
       return try applyToTables(command, at: index)

@@ -45,7 +45,8 @@ extension Metadata {
       func run() async throws {
         let query = IndexesQuery(under: try [UInt8](argument: prefix))
         var sheet = Sheet("prefix", "by", "unique", "built")
-        for index in try await store.read({ try await $0.ask(query) }) {
+        let indexes = try await store.read { try await $0.ask(query) }
+        for index in indexes {
           sheet.add(
             .text(index.definition.prefix.bytes.escaped), .text(index.definition.fieldList),
             .flag(index.definition.isUnique), .flag(index.isBuilt))

@@ -30,7 +30,7 @@ struct BuildIndex: CatalogCommand {
     try definition.check()
     let known = state.snapshot.index(definition)
     guard known?.isBuilt != true else { return .done }
-    var index = try known ?? newIndex(in: state.snapshot)
+    var index = if let known { known } else { try newIndex(in: state.snapshot) }
     let left = MetadataRange(under: definition.prefix).before(known?.builtFrom)
     var rest = EntryRun(of: RangeQuery(left, isReversed: true), in: state.snapshot)
     rest.budget = Self.bytesOfStep

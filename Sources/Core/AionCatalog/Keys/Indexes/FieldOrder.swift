@@ -152,7 +152,8 @@ extension [UInt8] {
       case let days = Gregorian.daysSince1970(Int64(year), Int64(month), Int64(day)),
       Gregorian.date(days).day == day, text.count > 19
     else { return false }
-    var fraction = text[19] == UInt8(ascii: ".") ? text[20...].prefix(while: \.isDigit) : []
+    var fraction: ArraySlice<UInt8> =
+      text[19] == UInt8(ascii: ".") ? text[20...].prefix(while: \.isDigit) : []
     let zone = fraction.isEmpty ? 19 : fraction.endIndex
     var minutes = 60 * hour + minute
     if text.count != zone + 1 || text[zone] | 0x20 != UInt8(ascii: "z") {

@@ -1,6 +1,6 @@
 // aion.v1.IndexDefinition (Docs/schema/aion/v1/catalog.proto)
 
-public import AionModel
+package import AionModel
 package import AionText
 package import AionWire
 

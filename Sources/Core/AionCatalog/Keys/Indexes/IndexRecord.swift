@@ -1,6 +1,6 @@
 // aion.v1.Index (Docs/schema/aion/v1/catalog.proto), and IndexEntry (snapshot.proto)
 
-package import AionModel
+import AionModel
 package import AionText
 package import AionWire
 

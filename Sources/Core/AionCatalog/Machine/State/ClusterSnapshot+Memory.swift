@@ -9,6 +9,7 @@ extension ClusterSnapshot {
     state.metadataRecords = KeyTree()
     state.hiddenKeys = KeyTree()
     state.expiries = ExpiryTree()
+    state.indexEntries = KeyTree()
     return state
   }
 

@@ -156,7 +156,7 @@ extension ClusterState {
     }
   }
 
-  private mutating func addToDigest(_ hash: RecordHash) {
+  mutating func addToDigest(_ hash: RecordHash) {
     effects.changedRecords = true
     snapshot.recordDigest.add(hash)
   }

@@ -142,9 +142,7 @@ package struct ClusterState: Sendable {
         precondition(commands[outcomes.count].isCondition, "a proven write is refused: \(error)")
         throw error
       }
-      let checked = snapshot.checkedEntryTotal
-      snapshot = before
-      snapshot.checkedEntryTotal = checked
+      rollBack(to: before)
       throw error
     }
     if let count = before?.keyCount, count > snapshot.keyCount + Self.mostRewrittenKeys {
@@ -160,7 +158,7 @@ package struct ClusterState: Sendable {
   ) throws(ClusterError) -> [CommandOutcome] {
     indexEffects = IndexEffects()
     defer { indexEffects = IndexEffects() }
-    var before = snapshot
+    let before = snapshot
     do throws(ClusterError) {
       let outcomes = try commands.map { command throws(ClusterError) in
         try command.accept(Applying.self, &self)
@@ -172,10 +170,15 @@ package struct ClusterState: Sendable {
       if lost > Self.mostRewrittenKeys { releaseElsewhere(before) }
       return outcomes
     } catch {
-      before.checkedEntryTotal = snapshot.checkedEntryTotal
-      snapshot = before
+      rollBack(to: before)
       throw error
     }
+  }
+
+  private mutating func rollBack(to before: ClusterSnapshot) {
+    let checked = snapshot.checkedEntryTotal
+    snapshot = before
+    snapshot.checkedEntryTotal = checked
   }
 
   /// The usual outcomes, allocated once.
