@@ -28,7 +28,7 @@ public struct SnapshotDescription: Hashable, Sendable {
     public var name: String
     public var count: Int
 
-    package init(_ name: String, _ count: Int) {
+    public init(_ name: String, _ count: Int) {
       self.name = name
       self.count = count
     }
