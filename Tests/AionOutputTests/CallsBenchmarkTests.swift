@@ -63,7 +63,7 @@ struct CallsBenchmarkTests {
     let tables = try JSONDecoder().decode(Report.self, from: Data(ended.outputBytes)).tables
     #expect(
       tables.map(\.interface) == ["counters", "timers", "orders", "labels", "series", "growth"])
-    #expect(tables.map { $0.rows.count { $0.other != nil } } == [5, 5, 5, 5, 5, 10])
+    #expect(tables.map { $0.rows.count { $0.other != nil } } == [5, 5, 5, 5, 5, 15])
   }
 
   @Test("has the rows of a served interface, beside etcd if that is installed", arguments: served)

@@ -82,7 +82,7 @@ struct ChaosTests {
     #expect(figures.faults.map(\.kind) == faults)
     #expect(figures.acknowledgedWrites > 0 && figures.outages.longestMilliseconds > 0)
     #expect(figures.longestSyncMilliseconds > 0)
-    #expect(figures.keyClients.count { $0.acknowledged > 0 } == 9)
+    #expect(figures.keyClients.count { $0.acknowledged > 0 } == 10)
   }
 
   @Test("tools/chaos checks the rows of the sharded store", .processGroup)

@@ -98,7 +98,7 @@ struct GrowthRun: AsyncParsableCommand {
     let first = try await ContinuousClock().measure { _ = try await states.next() }
     let puts = try await ContinuousClock().measure {
       for key in 0..<100 {
-        try await store.put(-1, at: key * (count / 100), in: numbers)
+        try await store.put(-1 - key, at: key * count / 100, in: numbers)
         _ = try await states.next()
       }
     }
