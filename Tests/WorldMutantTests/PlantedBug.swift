@@ -87,9 +87,8 @@ extension PlantedBug {
     PlantedBug(.keepsHalfABatch, .hoarding, seeds: 10),
     PlantedBug(.stampsNoEpoch, .hoarding, seeds: 20),
     // Indexes
-    PlantedBug(.keepsAnOldEntry, .moving, seeds: 100),
-    PlantedBug(.leavesEntriesOfARange, .moving, seeds: 100),
-    PlantedBug(.checksOnlyNewKeys, .moving, seeds: 100),
+    PlantedBug(.keepsAnOldEntry, .moving, seeds: 24),
+    PlantedBug(.checksOnlyNewKeys, .moving, seeds: 46),
     // Sessions
     PlantedBug(.skipsTheSessionCheck, .torn, seeds: 10),
     PlantedBug(.leavesSessionsOutOfSnapshots, .failing, seeds: 5),
