@@ -57,7 +57,8 @@ extension SharedMachine<ClusterState> {
   package func read<Answer: Sendable, Failure: Error>(
     _ body: (ClusterSnapshot) throws(Failure) -> Answer
   ) throws(Failure) -> Answer {
-    try state.withLock { state throws(Failure) in try body(state.view) }
+    // The getter of `view` would copy the state, which retains each of its trees.
+    try state.withLock { state throws(Failure) in try body(state.snapshot) }
   }
 
   package var applied: LogIndex { state.withLock { $0.snapshot.applied } }
