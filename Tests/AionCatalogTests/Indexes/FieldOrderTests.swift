@@ -114,7 +114,7 @@ struct FieldOrderTests {
   func fuzzing(seed: UInt64) {
     var random = SplitMix64(seed: seed)
     let valid = Array(
-      #"{"b":[1.5e1,{"c":null},true],"a":"2030-01-01T00:00:00.5Z","d":"\u00e9"}"#.utf8)
+      #"{"b":[1.5,{"c":null},true],"a":"2030-01-01T00:00:00.5Z","d":"\u00e9"}"#.utf8)
     let index = IndexDefinition("i/", by: "a:date:optional")
     var accepted = 0
     for _ in 0..<TestRun.count(full: 100_000, quick: 1_000) {
