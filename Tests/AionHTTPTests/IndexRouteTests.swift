@@ -61,7 +61,8 @@ struct IndexRouteTests {
     try await withJobs { web in
       for (text, code) in [(#"{\"state\":\"new\",\"n\":4.0}"#, "ZA147"), ("{}", "ZA148")] {
         let answer = try await web("PUT /v1/metadata/j/e", "{'text':'\(text)'}")
-        #expect(answer.status == 409 && answer["sqlState"] == code, "\(answer)")
+        #expect(answer.status == 409, "\(answer)")
+        #expect(answer["sqlState"] == code, "\(answer)")
       }
     }
   }

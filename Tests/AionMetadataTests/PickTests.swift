@@ -57,7 +57,8 @@ struct PickTests {
       }
     }
     let nested = try await picks(3)
-    #expect(nested.prefix(2) == ["a", "b"] && nested[2] != nil)
+    #expect(nested.prefix(2) == ["a", "b"])
+    #expect(nested[2] != nil)
     #expect(try await picks(1) == ["a"])
   }
 

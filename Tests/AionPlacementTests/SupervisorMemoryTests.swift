@@ -13,7 +13,8 @@ struct SupervisorMemoryTests {
     machine.apply(CommandBatch(put), at: machine.snapshot.applied.next)
     var supervisor = Supervisor(.init(MaintenanceRules()), seed: 0, from: .now)
     _ = supervisor.step(.look, in: machine.snapshot, at: .now)
-    #expect(supervisor.state.metadataRecords.isEmpty && supervisor.state.expiries.isEmpty)
+    #expect(supervisor.state.metadataRecords.isEmpty)
+    #expect(supervisor.state.expiries.isEmpty)
     #expect(supervisor.state.metadataLength == 130)
   }
 }

@@ -32,7 +32,8 @@ struct IndexExamples {
 
     let adults = try await store.list(byCity.within("Oslo"), from: 18)
     let children = try await store.count(byCity.within("Oslo"), before: 18)
-    #expect(adults.map(\.key) == [2, 0] && children == 1)
+    #expect(adults.map(\.key) == [2, 0])
+    #expect(children == 1)
     try await store.atomically { edit in
       for row in try await edit.list(byCity.within("Bergen")) {
         try await edit.update(row.key, in: people) { $0.city = "Oslo" }
@@ -40,7 +41,8 @@ struct IndexExamples {
     }
     let page = try await store.list(byCity, limit: 100)
     let next = try await store.list(byCity, after: page.last, limit: 100)
-    #expect(page.map(\.key) == [1, 2, 3, 0] && next.isEmpty)
+    #expect(page.map(\.key) == [1, 2, 3, 0])
+    #expect(next.isEmpty)
   }
 
   @Test("An address is registered once")

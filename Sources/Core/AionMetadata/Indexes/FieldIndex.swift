@@ -73,7 +73,7 @@ public struct Field<Value, Part: Encodable & Sendable>: Sendable {
 ///     try await store.createIndex(timers)
 ///     let due = try await store.list(timers.within(.scheduled), before: Date())
 ///
-/// The store keeps it, so it is right whoever writes the keys. `Next` is the type of the first
+/// The store updates the index for every writer of the keys. `Next` is the type of the first
 /// field that `within` has not fixed, and `Later` stands for the fields after that.
 public struct FieldIndex<Space: KeyspaceProtocol, Next: Encodable & Sendable, Later>: Sendable {
   let keyspace: Space
