@@ -66,6 +66,14 @@ struct CallsBenchmarkTests {
     #expect(tables.map { $0.rows.count { $0.other != nil } } == [5, 5, 5, 5, 5, 15])
   }
 
+  @Test("has the tables of the shapes for a client, too")
+  func shapesThroughClient() throws {
+    let ended = try calls("--shapes", "--through", "swift", "--keys", "200", "--json")
+    try #require(ended.exitCode == 0, "\(ended.errors)")
+    let tables = try JSONDecoder().decode(Report.self, from: Data(ended.outputBytes)).tables
+    #expect(tables.map(\.sides) == Array(repeating: ["client", "embedded"], count: 5))
+  }
+
   @Test("has the rows of a served interface, beside etcd if that is installed", arguments: served)
   func measuresServers(interface: String, expected: [String]) throws {
     let table = try table(of: calls("--through", interface, "--keys", "1500", "--json"))

@@ -1,5 +1,6 @@
 import AionCluster
 import AionOutput
+import AionRPC
 import ArgumentParser
 import Foundation
 
@@ -37,8 +38,9 @@ struct CallsBenchmark: AsyncParsableCommand {
 
       With --shapes, there is a table for each of five types of typed keys and values, embedded \
       and never compacted, with 100,000 keys by default. SQLite has native columns for the parts \
-      of keys, for integers and for strings. --growth shows memory and times at two sizes, each \
-      case in a new process.
+      of keys, for integers and for strings. With --through swift, a client of one aiond runs \
+      beside the embedded store. --growth shows memory and times at two sizes, each case in a new \
+      process.
 
       The number of keys is cut to what fits the largest quota, and the table's header says what \
       ran.
@@ -83,6 +85,9 @@ struct CallsBenchmark: AsyncParsableCommand {
     guard released != nil || !through.contains(.released) else {
       throw ValidationError("the table released needs --released")
     }
+    guard !shapes || [[], [.embedded], [.swift]].contains(through) else {
+      throw ValidationError("--shapes runs through embedded, or through swift")
+    }
     for call in only where !interfaces.contains(where: { $0.calls.contains(call) }) {
       throw ValidationError("no chosen table has the row \(call.rawValue); see --through")
     }
@@ -115,12 +120,24 @@ struct CallsBenchmark: AsyncParsableCommand {
   private func table<Key, Value>(of shape: Shape<Key, Value>) async throws -> CallsReport {
     let folder = try WorkFolder(at: directory + "/calls", of: "aionbench")
     defer { folder.remove() }
-    let sqlite = try SQLiteConnection(at: folder.path + "/sqlite")
     let trial = ShapeTrial(
       shape: shape, count: keys ?? 100_000, rounds: rounds, duration: .milliseconds(milliseconds))
     let plane = try await DurableControlPlane.open(at: folder.path + "/embedded")
     try await plane.setMetadataRoom(Limits.largestMetadataRoom)
-    let report = try await trial.table(on: plane, beside: sqlite)
+    let embedded = PlaneShapeStore(plane: plane, keyspace: shape.keyspace)
+    let report: CallsReport
+    if through == [.swift] {
+      let remote = RemoteKeyStore(
+        on: try CallServer(.aiond(programs: nil), in: folder.path + "/aiond"))
+      report = try await trial.table(
+        of: PlaneShapeStore(plane: remote.plane, keyspace: shape.keyspace), beside: embedded,
+        named: ["client", "embedded"], hasGoals: false)
+      await remote.close()
+    } else {
+      let sqlite = try SQLiteShapeStore(shape, in: SQLiteConnection(at: folder.path + "/sqlite"))
+      report = try await trial.table(
+        of: embedded, beside: sqlite, named: ["embedded", "SQLite"], hasGoals: true)
+    }
     await plane.close()
     return report
   }

@@ -15,8 +15,9 @@ protocol ShapeStore<Key, Value> {
   nonisolated(nonsending) func getEach(_ keys: [Key]) async throws -> [Value?]
 }
 
-struct EmbeddedShapeStore<Key: Sendable, Value: Codable & Sendable>: ShapeStore {
-  let plane: DurableControlPlane
+struct PlaneShapeStore<Plane: CommandProposer, Key: Sendable, Value: Codable & Sendable>: ShapeStore
+{
+  let plane: Plane
   let keyspace: TypedKeyspace<Key, Value>
 
   nonisolated(nonsending) func put(_ entries: [(Key, Value)]) async throws {

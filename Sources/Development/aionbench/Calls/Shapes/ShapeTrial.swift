@@ -17,8 +17,8 @@ enum ShapeCall: String, CaseIterable {
   }
 }
 
-/// Measures one shape in the embedded store and in SQLite. Each answer is checked, and the time to
-/// make keys and values does not count.
+/// Measures one shape in two stores. Each answer is checked, and the time to make keys and values
+/// does not count.
 struct ShapeTrial<Key: Sendable, Value: Codable & Equatable & Sendable> {
   let shape: Shape<Key, Value>
   let count: Int
@@ -28,22 +28,23 @@ struct ShapeTrial<Key: Sendable, Value: Codable & Equatable & Sendable> {
 
   private var clock: ContinuousClock { ContinuousClock() }
 
+  /// - Parameter hasGoals: The goals are ratios to SQLite.
   func table(
-    on plane: DurableControlPlane, beside sqlite: SQLiteConnection
+    of ours: some ShapeStore<Key, Value>, beside other: some ShapeStore<Key, Value>,
+    named sides: [String], hasGoals: Bool
   ) async throws -> CallsReport {
-    let ours = EmbeddedShapeStore(plane: plane, keyspace: shape.keyspace)
-    let other = try SQLiteShapeStore(shape, in: sqlite)
     var report = CallsReport(
       named: shape.name, titled: "\(grouped(Double(count))) \(shape.title)", keys: count,
-      sides: ["embedded", "SQLite"])
+      sides: sides)
     for call in ShapeCall.allCases {
-      var samples = [Sample(name: "embedded"), Sample(name: "SQLite")]
+      var samples = sides.map(Sample.init)
       for round in 0..<rounds {
         samples[0].add(try await measure(call, on: ours, round: round).seconds * 1e6)
         samples[1].add(try await measure(call, on: other, round: round).seconds * 1e6)
       }
       report.add(
-        call.rawValue, titled: call.title, goal: shape.goals[call].map { .ratio($0) },
+        call.rawValue, titled: call.title,
+        goal: hasGoals ? shape.goals[call].map { .ratio($0) } : nil,
         samples: samples)
     }
     return report
