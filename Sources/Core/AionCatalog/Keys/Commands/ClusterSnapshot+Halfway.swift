@@ -2,13 +2,13 @@ import AionModel
 
 extension ClusterSnapshot {
   /// False only if it is certain that no command is refused after another has changed the state.
+  /// Ask `mayRefuseForIndexes` first.
   ///
   /// That is proven for conditions that are followed by writes of metadata, as a transaction makes
   /// them. A condition may fail, because nothing has changed by then. The writes change neither the
   /// feature level, nor the databases, nor the room, so this state answers for all of them.
   package func mayRefuseHalfway(_ commands: [Command]) -> Bool {
     guard featureLevel >= CommandBatch.levels(of: commands).needed else { return true }
-    if mayRefuseForIndexes(commands) { return true }
     let writes = commands.drop(while: \.isCondition)
     var growth = 0
     var earlier = EarlierWrites(among: writes)
