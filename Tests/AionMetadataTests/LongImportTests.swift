@@ -40,6 +40,23 @@ final class LongImportTests {
     }
   }
 
+  @Test("A swap of unique values that two batches split is refused with advice that works")
+  func splitSwap() async throws {
+    func numbered(_ key: String, _ number: Int) -> String { line(key, #"{\"n\":\#(number)}"#) }
+    // The value that shrinks is written first, and the one that grows after all these keys.
+    let others = (10_000..<18_200).map { line("k\($0)") }.joined()
+    let swap = others + numbered("z/1", 20) + numbered("z/2", 1)
+    try await members.withServer { server in
+      try await server.metadata("import -", input: numbered("z/1", 1) + numbered("z/2", 20))
+      try await server.metadata("index create z/ --by n --unique")
+      let message = try await server.metadata("import - --replace", input: swap, exiting: 1)
+      #expect(message.contains("drop the index meanwhile"))
+      try await server.metadata("index drop z/ --by n --unique")
+      try await server.metadata("import - --replace", input: swap)
+      try await server.metadata("index create z/ --by n --unique")
+    }
+  }
+
   @Test("Every batch of a long file is written")
   func batches() async throws {
     try await members.withServer { server in

@@ -85,6 +85,15 @@ struct IndexCommandTests {
     #expect(machine.refusal(of: puts(0..<8_193))?.message.contains("index entries") == true)
   }
 
+  @Test("A range that is too long to be deleted key by key takes its entries with it")
+  mutating func longRange() throws {
+    try machine.apply(.buildIndex(index))
+    try machine.apply(puts(0..<2_010))
+    try machine.apply(.deleteMetadataRange(from: Array("i/".utf8), before: Array("i/12000".utf8)))
+    #expect(try count() == 10)
+    #expect(machine.snapshot.flawOfIndexes == nil)
+  }
+
   @Test("A deletion of the whole prefix has no limit")
   mutating func wholePrefix() throws {
     try machine.apply(.buildIndex(index))
