@@ -88,7 +88,7 @@ extension PlantedBug {
     PlantedBug(.stampsNoEpoch, .hoarding, seeds: 20),
     // Indexes
     PlantedBug(.keepsAnOldEntry, .moving, seeds: 24),
-    PlantedBug(.keepsADroppedIndex, .moving, seeds: 100),
+    PlantedBug(.keepsADroppedIndex, .moving, seeds: 61),
     PlantedBug(.checksOnlyNewKeys, .moving, seeds: 46),
     // Sessions
     PlantedBug(.skipsTheSessionCheck, .torn, seeds: 10),
