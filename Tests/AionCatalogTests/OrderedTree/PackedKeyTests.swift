@@ -25,7 +25,7 @@ struct PackedKeyTests {
   /// Keys share prefixes that end before, at and after the bytes of a bound, begin with each other,
   /// and have zeros at their ends.
   private func key(using generator: inout SplitMix64) -> MetadataKey {
-    let shared = [0, 3, 35, 36, 1_000].randomElement(using: &generator) ?? 0
+    let shared = [0, 3, 32, 34, 36, 1_000].randomElement(using: &generator) ?? 0
     let rest = (0..<Int.random(in: 1...6, using: &generator)).map { _ -> UInt8 in
       [0, 7, 8, 255].randomElement(using: &generator) ?? 0
     }

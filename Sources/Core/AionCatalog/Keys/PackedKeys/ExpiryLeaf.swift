@@ -44,6 +44,7 @@ package struct ExpiryLeaf: TreeLeaf {
 
   package static var capacity: Int { 64 }
   package static func bound(of key: MetadataKey) -> KeyBound { KeyBound(key) }
+  package static func trimmed(_ bound: KeyBound) -> KeyBound { bound.trimmed }
 
   package var count: Int { records.count }
 

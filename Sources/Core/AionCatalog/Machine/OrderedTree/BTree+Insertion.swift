@@ -57,7 +57,7 @@ extension BTree.Node {
     let index = childIndex(for: key)
     let sibling = children[index].node.update(value, forKey: key, replaced: &replaced)
     children[index].updateSummary()
-    if key < children[index].lowest { children[index].lowest = key }
+    if key < children[index].lowest { children[index].lowest = Leaf.trimmed(key) }
     if let sibling {
       children[index].count += 1 - sibling.count
       children.insert(sibling, at: index + 1)
@@ -93,7 +93,8 @@ extension BTree.Child {
   /// Wraps a node that is not empty.
   @inlinable
   init(node: BTree.Node) {
-    lowest = node.isLeaf ? Leaf.bound(of: node.leaf.key(at: 0)) : node.children[0].lowest
+    lowest =
+      node.isLeaf ? Leaf.trimmed(Leaf.bound(of: node.leaf.key(at: 0))) : node.children[0].lowest
     count = node.count
     self.node = node
     updateSummary()

@@ -14,6 +14,8 @@ package protocol TreeLeaf: Sendable {
   /// a snapshot is held.
   static var capacity: Int { get }
   static func bound(of key: Key) -> Bound
+  /// What an inner node keeps of a bound. It compares in the same way, and never reaches a leaf.
+  static func trimmed(_ bound: Bound) -> Bound
 
   /// - Parameter entries: In ascending order.
   init(_ entries: [TreeEntry<Key, Value>])
@@ -46,6 +48,9 @@ package protocol TreeLeaf: Sendable {
 }
 
 extension TreeLeaf {
+  @inlinable
+  package static func trimmed(_ bound: Bound) -> Bound { bound }
+
   @inlinable
   package func hasSameElement(at _: Int, as _: Self, at _: Int) -> Bool { false }
 }
