@@ -80,10 +80,11 @@ extension AtomicEdit {
 
 extension KeyspaceProtocol {
   /// Nil if it is skipped.
+  @inline(__always)
   fileprivate func row(_ stored: MetadataEntry) throws(ClusterError) -> IndexRow<Key, Value>? {
-    try entry(key: stored.key, value: stored.value).map {
-      IndexRow(key: $0.key, value: $0.value, stored: stored)
-    }
+    guard let key = try key(stored: stored.key), let value = try value(stored.value, at: stored.key)
+    else { return nil }
+    return IndexRow(key: key, value: value, stored: stored)
   }
 }
 

@@ -89,8 +89,9 @@ enum Picks {
           let isTaken = holders.contains(key) || earlier.contains(key)
           if !isTaken || own.contains(where: { $0.key == key }) { free.append(place) }
         }
-        guard let place = free.randomElement() ?? (takesAny ? entries.indices.randomElement() : nil)
-        else { return nil }
+        if free.isEmpty, takesAny { free = Array(entries.indices) }
+        // A random number takes a system call.
+        guard let place = free.count > 1 ? free.randomElement() : free.first else { return nil }
         let key = MetadataKey(of: entries[place])
         holders[key] = (holders[key] ?? 0) + 1
         return (entries[place], Pick(queue: queue, key: key))

@@ -4,8 +4,21 @@ package import AionModel
 extension KeyspaceProtocol {
   /// Nil if it is skipped.
   func entry(key: [UInt8], value: [UInt8]) throws(ClusterError) -> Entry? {
-    try change(of: MetadataKey(database: _untyped.database, bytes: key), from: nil, to: value)
-      .flatMap { change in change.new.map { (change.key, $0) } }
+    guard let own = try self.key(stored: key), let value = try self.value(value, at: key) else {
+      return nil
+    }
+    return (own, value)
+  }
+
+  /// Nil if it is skipped.
+  @inline(__always)
+  func value(_ json: [UInt8], at key: [UInt8]) throws(ClusterError) -> Value? {
+    do throws(ClusterError) {
+      return try decoded(json, at: MetadataKey(database: _untyped.database, bytes: key))
+    } catch {
+      try _untyped.skip(key, because: error)
+      return nil
+    }
   }
 
   /// A key with its values before and after a change; nil if it is skipped.
