@@ -48,6 +48,22 @@ final class KeyToolTests {
     }
   }
 
+  @Test("The build of a large index shows its progress, and prints nothing of it the second time")
+  func indexProgress() async throws {
+    try await members.withServer { server in
+      let jobs = Keyspace<[String: Int]>("j/").keyed(by: Int.self)
+      try await server.member.atomically { edit in
+        for key in 0..<5_000 { try edit.put(["n": key], at: key, in: jobs) }
+      }
+      for expected in [["40%: 2000", "80%: 4000"], []] {
+        let run = try await server.aionctl("metadata index create j/ --by n")
+        let shown = run.errors.matches(of: #/(\d+%: \d+) of 5000 keys/#).map { String($0.1) }
+        #expect(shown == expected)
+        #expect(run.errors.hasSuffix("is built\n"))
+      }
+    }
+  }
+
   @Test("A deletion refuses a bound outside its prefix", arguments: ["--after 5", "--before z"])
   func foreignBound(words: String) async throws {
     try await members.withServer { server in

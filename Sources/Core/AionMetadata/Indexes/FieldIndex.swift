@@ -169,10 +169,20 @@ extension CommandProposer {
     try await drop(index.definition())
   }
 
-  package func build(_ index: IndexDefinition) async throws(ClusterError) {
+  /// - Parameter progress: Gets the number of keys that are indexed, and of all, between two steps.
+  nonisolated(nonsending) package func build(
+    _ index: IndexDefinition, progress: ((_ done: Int, _ total: Int) -> Void)? = nil
+  ) async throws(ClusterError) {
     try index.check()
     guard try await record(of: index)?.isBuilt != true else { return }
-    while try await propose(.buildIndex(index)).hasChanges {}
+    let keys = MetadataRange(under: index.prefix)
+    while try await propose(.buildIndex(index)).hasChanges {
+      guard let progress, let record = try await record(of: index), !record.isBuilt else {
+        continue
+      }
+      let done = try await source.count(in: keys.from(record.builtFrom))
+      progress(done, done + (try await source.count(in: keys.before(record.builtFrom))))
+    }
   }
 
   /// Without the index, it writes nothing, and so raises no feature level.

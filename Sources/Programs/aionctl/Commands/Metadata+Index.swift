@@ -70,7 +70,11 @@ extension Metadata {
 
       func run() async throws {
         let index = try definition.index()
-        try await store.write(writing) { try await $0.build(index) }
+        try await store.write(writing) { plane in
+          var bar = ProgressBar()
+          defer { bar.end() }
+          try await plane.build(index) { bar.show($0, of: $1, "keys are indexed") }
+        }
         Message.print("aionctl: the \(index.words) is built")
       }
     }
