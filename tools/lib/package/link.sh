@@ -12,10 +12,13 @@ link_programs() {
     [[ -e $list ]] || fail "the build left no list of objects at $list."
     own_objects "$program" <"$list"
   done | sort -u >"$objects.all"
-  # The linker keeps every type of an object for its conformances. We need two types of this package,
-  # and from an archive it takes only their objects. That saves a megabyte.
-  grep /AsyncAlgorithms.build/ "$objects.all" | xargs ar rcsD "$objects.a"
-  grep -v /AsyncAlgorithms.build/ "$objects.all" >"$objects"
+  # The linker keeps every type of an object for its conformances. We need few types of these modules,
+  # and from an archive it takes only their objects. That saves a megabyte and a half. A module must not
+  # be here if a linked type would lose a conformance, which the runtime may look up (Atomics for Bool).
+  local sparse='/(AsyncAlgorithms|ServiceLifecycle|NIOEmbedded|CryptoExtras)\.build/'
+  # With q, because objects of two modules may have the same name.
+  grep -E "$sparse" "$objects.all" | xargs ar qcsD "$objects.a"
+  grep -vE "$sparse" "$objects.all" >"$objects"
   clang -O2 -c "$package_root/tools/lib/package/programs.c" -o "$objects.main.o"
   read -ra options <<<"$(linker_options)"
   # FoundationEssentials says what it needs itself only to code that is compiled for a static runtime.
