@@ -81,6 +81,13 @@ struct ChangeBurstTests {
     #expect(counts(of: deletions(3_000, from: 0, every: 0.1) { "f/\($0 / 100)/x" }).count == 1)
   }
 
+  @Test("Among those folders, one that loses far more than the others has a line of its own")
+  func largeFolder() {
+    let work = deletions(2_000, from: 0, every: 0.001) { "f/\($0 / 50)/x" }
+    let mistake = deletions(500, from: 3, every: 0.001) { "f/0/\($0)" }
+    #expect(counts(of: work + mistake) == ["2,000 times", #"500 times under "f/0/""#])
+  }
+
   @Test("Each line selects just the entries that it counts", arguments: 0..<6 as Range<UInt64>)
   func selections(seed: UInt64) throws {
     var random = SplitMix64(seed: seed)

@@ -17,6 +17,8 @@ struct FolderRun {
   private static let penalty = 3
   /// A program that goes through more folders than this does so on purpose.
   private static let mostRuns = 16
+  /// Among so many folders, a run stands out if it has this many times the median score.
+  private static let outlierFactor = 5
 
   private let folder: ArraySlice<UInt8>
   private var places: ClosedRange<Int>
@@ -27,7 +29,11 @@ struct FolderRun {
 
   /// - Parameter folder: The events are all those under it, from the first to the last of them.
   static func split(_ events: [Event], under folder: [UInt8]? = nil) -> [Part] {
-    let runs = all(in: events)
+    var runs = all(in: events)
+    if runs.count > mostRuns {
+      let median = runs.map(\.bestScore).sorted()[runs.count / 2]
+      runs.removeAll { $0.bestScore < outlierFactor * median }
+    }
     guard runs.count <= mostRuns else { return [Part(events: events, under: folder)] }
     var (parts, start) = ([Part](), 0)
     for run in runs where run.places.lowerBound >= start {
