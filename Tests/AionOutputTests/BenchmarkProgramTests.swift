@@ -77,6 +77,15 @@ struct BenchmarkProgramTests {
     #expect(try instructions(cost: 104, "--tolerance", "5").exitCode == 0)
   }
 
+  @Test("holds hands a lock over to another client, and takes it from a killed one", .processGroup)
+  func measuresHolds() throws {
+    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let ended = try Program.run(
+      "aionbench", ["holds", "--rounds", "1", "--ttl", "4", "--directory", folder])
+    #expect(ended.exitCode == 0, "\(ended.errors)")
+    #expect(ended.output.contains("takeover with a TTL of 4 s"))
+  }
+
   @Test("cluster has a figure for the Swift client", .processGroup)
   func measuresCluster() throws {
     defer { try? FileManager.default.removeItem(atPath: folder) }

@@ -55,9 +55,12 @@ struct HoldsBenchmark: AsyncParsableCommand {
         : Table(of: samples).text)
   }
 
-  /// The time at which the body of a rival begins, which waits from now on.
+  /// The time at which the body of a rival begins, which waits from now on. Its task is detached,
+  /// or else it would count as a part of the holder that starts it.
   private func rival(on plane: RemoteControlPlane) -> Task<ContinuousClock.Instant, any Error> {
-    Task { try await plane.whileHolding("job", in: owners, ttl: .seconds(ttl)) { _ in .now } }
+    Task.detached {
+      try await plane.whileHolding("job", in: owners, ttl: .seconds(ttl)) { _ in .now }
+    }
   }
 
   private func handOver(
