@@ -73,9 +73,13 @@ struct ObservationTests {
       try await tested.plane.put(0, at: "gone", in: numbers)
       var all = tested.plane.observeNewest(numbers).makeAsyncIterator()
       #expect(try await all.next(isolation: nil).map(words) == "gone=0")
+      var twin = tested.plane.observeNewest(numbers).makeAsyncIterator()
+      _ = try await twin.next(isolation: nil)
       try await tested.other.delete("gone", from: numbers)
       for value in 1...200 { try await tested.other.put(value, at: value % 40, in: numbers) }
       let present = try await tested.stored
+      // Only states that have arrived can be left out, so the observer stays busy until then.
+      while try await twin.next(isolation: nil).map(words) ?? present != present {}
       var outdated = 0
       while try await all.next(isolation: nil).map(words) ?? present != present { outdated += 1 }
       #expect(outdated < 50)
