@@ -144,6 +144,19 @@ struct ClosingTests {
     await store.close()
     try await folder.open(DurableConfiguration()).close()
   }
+
+  @Test("A watcher that comes too late for a replay gets `closed`, because no history is lost")
+  func replayAfterClose() async throws {
+    let indexes = try await fill()
+    let store = try await folder.open(DurableConfiguration())
+    await store.close()
+    await #expect(throws: ClusterError.closed) {
+      try await watch(store, from: indexes[0], count: 1)
+    }
+    let reopened = try await folder.open(DurableConfiguration())
+    #expect(try await watch(reopened, from: indexes[0], count: indexes.count) == indexes)
+    await reopened.close()
+  }
 }
 
 @Suite("A close that cannot leave its snapshot costs no write", .timeLimit(.minutes(5)))

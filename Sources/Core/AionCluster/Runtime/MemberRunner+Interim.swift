@@ -57,6 +57,12 @@ extension MemberRunner {
           ["reason": "\(fault)"]))
     }
     feed.addEarlierChanges(try? outcome.get())
+    answerHistoryWaiters()
+  }
+
+  /// At a close, call only this. The feed keeps its offer then, so that a late watcher gets
+  /// `closed` from the queue, and not `compacted` for changes that the next opening still has.
+  mutating func answerHistoryWaiters() {
     guard case .replaying(let waiters)? = earlierChanges.take() else { return }
     for waiter in waiters { waiter.resume(queue.isClosed ? .failure(.closed) : .success(())) }
   }

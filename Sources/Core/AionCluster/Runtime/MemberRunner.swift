@@ -305,7 +305,7 @@ struct MemberRunner: ~Copyable {
     endCompaction(.failure(.closed))
     callers.answerAll(.outcomeUnknown)
     if isInGroup { failGroupCallers() }
-    endHistoryReplay(with: .success(nil))
+    answerHistoryWaiters()
     background.finish()
     checkFilesAtClose()
     renewSpareAtClose()
