@@ -52,8 +52,9 @@ package struct Footprint: Equatable {
 }
 
 extension StoreTrial {
-  /// Members write snapshots early, so that a soak also tries the deletion of old segments.
-  package static let soakSettings = ["AIOND_SNAPSHOT_AFTER": "4MiB"]
+  /// Members write snapshots early and keep a short history, so that a soak also tries the
+  /// deletion of old segments. The default history grows for a day.
+  package static let soakSettings = ["AIOND_SNAPSHOT_AFTER": "4MiB", "AIOND_LOG_HISTORY": "64MiB"]
 
   /// Injects faults while tables and metadata come and go. Throws if the members or the nodes are
   /// larger in the last third of the time than in the second. The first third fills the caches.
