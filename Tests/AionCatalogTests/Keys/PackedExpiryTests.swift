@@ -75,7 +75,7 @@ struct PackedExpiryTests {
         expected = expected.filter { $0.since.rawValue % 3 > 0 }
       }
       var taken: [DueQueue.Due] = []
-      while let due = queue.removeFirst(dueBy: now) { taken.append(due) }
+      queue.removeAll(dueBy: now) { taken.append($0) }
       try #require(taken.sorted() == expected.filter { $0.time <= now }.sorted(), "seed \(seed)")
       expected.removeAll { $0.time <= now }
       try #require(queue.count == expected.count, "seed \(seed)")

@@ -2,7 +2,7 @@ package import AionCatalog
 package import AionModel
 import AionWire
 
-/// Keys with the times at which they are due. It gives the earliest first.
+/// Keys with the times at which they are due.
 ///
 /// A heap of a million keys would take 100 MiB. So only the newest are in a heap. Once there are
 /// enough, they are sorted and packed into a *run*, in which each entry has only what differs from
@@ -42,17 +42,23 @@ package struct DueQueue: Sendable {
     newest = MinimumHeap()
   }
 
-  /// Nil unless the earliest key is due.
-  package mutating func removeFirst(dueBy now: Duration) -> Due? {
-    let (loose, packed) = (newest.elements.first?.time, runs.elements.first?.first.time)
-    if let loose, loose <= now, loose <= packed ?? loose {
+  /// Removes the keys that are due, and calls `body` with each. They come run by run, because the
+  /// keys of a run are often neighbours, which are then found in the CPU's cache.
+  package mutating func removeAll(dueBy now: Duration, _ body: (Due) -> Void) {
+    while let due = newest.elements.first, due.time <= now {
+      _ = newest.removeFirst()
       count -= 1
-      return newest.removeFirst()
+      body(due)
     }
-    guard let packed, packed <= now, let run = runs.removeFirst() else { return nil }
-    if let rest = run.withoutFirst { runs.insert(rest) }
-    count -= 1
-    return run.first
+    while let earliest = runs.elements.first, earliest.first.time <= now {
+      var rest = runs.removeFirst()
+      while let run = rest, run.first.time <= now {
+        rest = run.withoutFirst
+        count -= 1
+        body(run.first)
+      }
+      if let rest { runs.insert(rest) }
+    }
   }
 
   package func filter(_ isIncluded: (Due) -> Bool) -> DueQueue {

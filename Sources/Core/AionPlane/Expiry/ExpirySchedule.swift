@@ -70,18 +70,17 @@ package struct ExpirySchedule: Sendable {
       heard = known
       convertAgain(by: offset)
     }
-    state.expiries.compare(with: seen) { key, old, new in
-      guard new?.hash != old?.hash else { return }
-      if old != nil, !overdue.isEmpty { overdue.removeValue(forKey: key) }
-      if let new { add(new.record, at: now, applied: applied, offset: offset) }
+    state.expiries.forEachChange(since: seen) { key, hadOne, new in
+      if hadOne, !overdue.isEmpty { overdue.removeValue(forKey: key) }
+      if let new { add(new, at: now, applied: applied, offset: offset) }
     }
     seen = state.expiries
-    while let due = upcoming.removeFirst(dueBy: now) {
-      if record(of: due) != nil { overdue[due.key] = due }
+    upcoming.removeAll(dueBy: now) { due in
+      if seen.record(of: due) != nil { overdue[due.key] = due }
     }
     // A key with a long TTL that is written again and again would fill the queue.
     guard upcoming.count > 2 * seen.count + 1_024 else { return }
-    upcoming = upcoming.filter { record(of: $0) != nil }
+    upcoming = upcoming.filter { seen.record(of: $0) != nil }
   }
 
   /// - Parameter ranges: Nil for all keys, also those that are renewed.
@@ -105,7 +104,7 @@ package struct ExpirySchedule: Sendable {
           sweep.rest.append(range.from(key.bytes))
           break
         }
-        if let expiry = record(of: due)?.expiry, expiry.needsRenewal, let ttl = expiry.ttl {
+        if let expiry = seen.record(of: due)?.expiry, expiry.needsRenewal, let ttl = expiry.ttl {
           guard sweep.takesRenewedKeys else { continue }
           guard lastOutage + ttl <= sweep.began else {
             postponed.append(Due(time: lastOutage + ttl, key: key, since: due.since))
@@ -139,7 +138,7 @@ package struct ExpirySchedule: Sendable {
   }
 
   private mutating func convertAgain(by offset: Duration?) {
-    upcoming = upcoming.filter { record(of: $0).map(goesByWallClock) == false }
+    upcoming = upcoming.filter { seen.record(of: $0).map(goesByWallClock) == false }
     for (key, stored) in seen.elements where goesByWallClock(stored.record) {
       if !overdue.contains(key) { convert(stored.record, by: offset) }
     }
@@ -148,9 +147,11 @@ package struct ExpirySchedule: Sendable {
   private func goesByWallClock(_ record: ExpiryRecord) -> Bool {
     record.expiry.deadline != nil && (record.expiry.ttl == nil || record.since < termStart)
   }
+}
 
+extension ExpiryTree {
   /// Nil if the key was written, renewed or deleted since.
-  private func record(of due: Due) -> ExpiryRecord? {
-    seen[due.key].flatMap { $0.record.since == due.since ? $0.record : nil }
+  fileprivate func record(of due: DueQueue.Due) -> ExpiryRecord? {
+    record(of: due.key).flatMap { $0.since == due.since ? $0 : nil }
   }
 }

@@ -38,7 +38,7 @@ struct ExpireMetadata: CatalogCommand {
 
   func apply(to state: inout ClusterState) throws(ClusterError) -> CommandOutcome {
     guard state.snapshot.hasMetadata(in: key.database),
-      state.snapshot.expiries.read(key, { $0.record.since }) == since
+      state.snapshot.expiries.record(of: key)?.since == since
     else { return .skipped }
     state.remove(MetadataRecord.self, forKey: key)
     state.endExpiry(of: key)

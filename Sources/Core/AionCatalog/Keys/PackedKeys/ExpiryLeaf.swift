@@ -72,7 +72,7 @@ package struct ExpiryLeaf: TreeLeaf {
     part(element(at: place).value)
   }
 
-  private func stored(at place: Int, of key: MetadataKey) -> Value {
+  fileprivate func stored(at place: Int, of key: MetadataKey) -> Value {
     let head = records.head(at: place)
     let record = ExpiryRecord(key: key, expiry: expiry(at: place), since: head.index)
     return Digested(record: record, hash: head.hash)
@@ -83,6 +83,24 @@ package struct ExpiryLeaf: TreeLeaf {
 
   package func hasSameElement(at place: Int, as other: Self, at otherPlace: Int) -> Bool {
     records.head(at: place).hash == other.records.head(at: otherPlace).hash
+  }
+}
+
+extension ExpiryTree {
+  /// Unlike the subscript, it makes no copy of the key.
+  package func record(of key: MetadataKey) -> ExpiryRecord? {
+    find(key) { $0.stored(at: $1, of: key).record }
+  }
+
+  /// Calls `body` for each key whose expiry was set, renewed or ended, in ascending order.
+  ///
+  /// The comparison is compiled for this leaf only here. From another module it is generic.
+  package func forEachChange(
+    since older: ExpiryTree, _ body: (MetadataKey, _ hadOne: Bool, _ new: ExpiryRecord?) -> Void
+  ) {
+    compare(with: older) { key, old, new in
+      if new?.hash != old?.hash { body(key, old != nil, new?.record) }
+    }
   }
 }
 
