@@ -70,9 +70,10 @@ package struct ExpirySchedule: Sendable {
       heard = known
       convertAgain(by: offset)
     }
-    state.expiries.forEachChange(since: seen) { key, hadOne, new in
-      if hadOne, !overdue.isEmpty { overdue.removeValue(forKey: key) }
-      if let new { add(new, at: now, applied: applied, offset: offset) }
+    state.expiries.compare(with: seen) { key, old, new in
+      guard new?.hash != old?.hash else { return }
+      if old != nil, !overdue.isEmpty { overdue.removeValue(forKey: key) }
+      if let new { add(new.record, at: now, applied: applied, offset: offset) }
     }
     seen = state.expiries
     upcoming.removeAll(dueBy: now) { due in

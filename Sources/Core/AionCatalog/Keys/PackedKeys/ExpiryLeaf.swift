@@ -91,17 +91,6 @@ extension ExpiryTree {
   package func record(of key: MetadataKey) -> ExpiryRecord? {
     find(key) { $0.stored(at: $1, of: key).record }
   }
-
-  /// Calls `body` for each key whose expiry was set, renewed or ended, in ascending order.
-  ///
-  /// The comparison is compiled for this leaf only here. From another module it is generic.
-  package func forEachChange(
-    since older: ExpiryTree, _ body: (MetadataKey, _ hadOne: Bool, _ new: ExpiryRecord?) -> Void
-  ) {
-    compare(with: older) { key, old, new in
-      if new?.hash != old?.hash { body(key, old != nil, new?.record) }
-    }
-  }
 }
 
 // MARK: - Changing

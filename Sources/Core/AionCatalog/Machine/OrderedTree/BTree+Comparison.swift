@@ -4,6 +4,7 @@ extension BTree {
   ///
   /// Nodes that both trees share are skipped. So the time for comparing a tree with an earlier copy
   /// depends on the number of changes. `body` also gets some unchanged neighbours of changes.
+  @inlinable
   package func compare(with older: BTree, _ body: (Key, _ old: Value?, _ new: Value?) -> Void) {
     var (old, new) = (Frontier(of: older), Frontier(of: self))
     while true {
@@ -43,33 +44,46 @@ extension BTree {
 
   /// The part of a tree that is not compared yet: the remaining entries of the last opened leaf,
   /// then subtrees.
-  private struct Frontier {
+  @usableFromInline
+  struct Frontier {
+    @usableFromInline
     struct Subtree {
-      var node: Node
+      @usableFromInline var node: Node
       /// 1 for a leaf.
-      var height: Int
+      @usableFromInline var height: Int
 
+      @inlinable
+      init(node: Node, height: Int) {
+        self.node = node
+        self.height = height
+      }
+
+      @inlinable
       func isSame(as other: Subtree) -> Bool {
         height == other.height && node.isStored(with: other.node)
       }
     }
 
-    private var leaf = Leaf([])
-    private var places = 0..<0
+    @usableFromInline var leaf = Leaf([])
+    @usableFromInline var places = 0..<0
     /// The element at the first of `places`.
-    private var first: Element?
+    @usableFromInline var first: Element?
     /// In reverse order: the last one is the next.
-    private var subtrees: [Subtree] = []
+    @usableFromInline var subtrees: [Subtree] = []
 
+    @inlinable
     init(of tree: BTree) {
       if !tree.isEmpty { subtrees = [Subtree(node: tree.root, height: tree.height)] }
     }
 
     /// The next subtree; nil while there are entries before it, and at the end.
+    @inlinable
     var subtree: Subtree? { first == nil ? subtrees.last : nil }
 
+    @inlinable
     mutating func skip() { subtrees.removeLast() }
 
+    @inlinable
     mutating func open() {
       let opened = subtrees.removeLast()
       leaf = opened.node.leaf
@@ -80,12 +94,14 @@ extension BTree {
       }
     }
 
-    private mutating func removeFirst(_ count: Int = 1) {
+    @inlinable
+    mutating func removeFirst(_ count: Int = 1) {
       places.removeFirst(count)
       first = places.first.map(leaf.element)
     }
 
     /// - Returns: Whether there were any.
+    @inlinable
     static func skipSameElements(_ old: inout Frontier, _ new: inout Frontier) -> Bool {
       var count = 0
       for (left, right) in zip(old.places, new.places) {
@@ -100,6 +116,7 @@ extension BTree {
 
     /// Removes the entry with the lower key, or both entries if their keys are equal; nil at the
     /// end.
+    @inlinable
     static func next(
       _ old: inout Frontier, _ new: inout Frontier
     ) -> (key: Key, old: Value?, new: Value?)? {
@@ -122,7 +139,8 @@ extension BTree {
 
 extension BTree.Node {
   /// Whether both are the same node in memory. If so, they are equal as long as both are held.
-  fileprivate func isStored(with other: Self) -> Bool {
+  @inlinable
+  func isStored(with other: Self) -> Bool {
     isLeaf ? leaf.isStored(with: other.leaf) : children.isStored(with: other.children)
   }
 

@@ -1,5 +1,6 @@
 extension BTree {
   /// The number of levels, 1 for a lone leaf.
+  @inlinable
   package var height: Int {
     var height = 1
     var node = root

@@ -93,6 +93,7 @@ package struct TreeEntry<Key: Sendable, Value: Sendable>: Sendable {
 }
 
 extension Array {
+  @inlinable
   func isStored(with other: Self) -> Bool {
     withUnsafeBufferPointer { own in
       other.withUnsafeBufferPointer { other in
