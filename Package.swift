@@ -439,7 +439,7 @@ let tests: [Target] = [
     name: "ReleasedExamplesTests",
     dependencies: [
       "AionCluster", "AionRPC", "AionServer", "AionSimulation", "AionInspection", lifecycle,
-      metrics,
+      metrics, "ServerSupport",
     ], packageAccess: false),
   .testTarget(name: "TidyTests", dependencies: ["Replacements"], swiftSettings: optimized),
 ]

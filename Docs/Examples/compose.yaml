@@ -26,7 +26,7 @@
 #   for m in b c; do podman compose run --rm $m join --set-aside; done
 #   podman compose up --detach
 x-member: &member
-  image: aiond:0.9.0
+  image: aiond:0.10.0
   restart: on-failure
   working_dir: /var/lib/aiond
   healthcheck:
@@ -83,7 +83,7 @@ services:
     volumes: [data-c:/var/lib/aiond, backups:/var/backups/aiond, "certificates:/certificates:ro"]
   # Only this service has the key of the CA.
   certs:
-    image: aiond:0.9.0
+    image: aiond:0.10.0
     profiles: [tools]
     working_dir: /var/lib/aiond
     volumes: [authority:/var/lib/aiond, certificates:/certificates]

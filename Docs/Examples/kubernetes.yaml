@@ -113,7 +113,7 @@ spec:
             matchLabels: { app: aiond }
       initContainers:
         - name: prepare
-          image: &image aiond:0.9.0
+          image: &image aiond:0.10.0
           securityContext: &restricted
             allowPrivilegeEscalation: false
             capabilities: { drop: [ALL] }

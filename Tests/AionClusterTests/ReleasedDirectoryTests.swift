@@ -76,9 +76,19 @@ struct ReleasedDirectoryTests {
     #expect(state.keyClaims.count == 4)
   }
 
+  @Test("A directory of 0.9.0 opens whole, with its indexes and their misplaced dates")
+  func levelEight() async throws {
+    let state = try await state(of: "0.9.0")
+    #expect(state.featureLevel == 8)
+    #expect(state.indexRecords.count == 4)
+    #expect(state.indexEntries.count == 8)
+    #expect(state.flawOfIndexes == nil)
+    #expect(state.expiries.count == 2)
+  }
+
   @Test(
     "A scheduled backup is known by its name, and has the state",
-    arguments: ["0.6.0", "0.7.0", "0.8.0"])
+    arguments: ["0.6.0", "0.7.0", "0.8.0", "0.9.0"])
   func scheduled(by release: String) throws {
     let fixture = Checkout.file("fixtures/releases/\(release)").path
     let name = try #require(

@@ -3,7 +3,7 @@ import Foundation
 import TestSupport
 import Testing
 
-private let releases = (1...8).map { "0.\($0).0" }
+private let releases = (1...9).map { "0.\($0).0" }
 
 @Suite("The stopped groups and backups of all releases", .timeLimit(.minutes(5)))
 struct ReleasedGroupTests {

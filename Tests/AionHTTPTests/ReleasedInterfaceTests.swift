@@ -9,14 +9,14 @@ struct ReleasedInterfaceTests {
 
   @Test("Every route, parameter, member and type is still there, and no request needs more")
   func kept() throws {
-    let released = try OpenAPIFile("fixtures/releases/0.8.0/openapi.json")
-    #expect(released.operations.count == 88)
+    let released = try OpenAPIFile("fixtures/releases/0.9.0/openapi.json")
+    #expect(released.operations.count == 92)
     #expect(Comparison(old: released, new: today).losses == [])
   }
 
   @Test("The comparison finds what the older file lacks")
   func finds() throws {
-    let text = try Checkout.text(of: "fixtures/releases/0.8.0/openapi.json")
+    let text = try Checkout.text(of: "fixtures/releases/0.9.0/openapi.json")
     let older = try OpenAPIFile(text: text.replacing("\"kept\":", with: "\"other\":"))
     let losses = Comparison(old: today, new: older).losses
     #expect(losses.contains { $0.hasSuffix("kept is gone") })

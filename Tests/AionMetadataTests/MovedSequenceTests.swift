@@ -83,12 +83,12 @@ final class MovedSequenceTests {
     #expect(throws: ExportFile.Fault.self) { try ExportFile(at: path) }
   }
 
-  @Test("An export of release 0.8.0 is imported")
-  func released() async throws {
-    let file = try ExportFile(at: Checkout.file("fixtures/releases/0.8.0/export").path)
+  @Test("An export of an earlier release is imported", arguments: [("0.8.0", 6), ("0.9.0", 8)])
+  func released(by release: String, keys: Int) async throws {
+    let file = try ExportFile(at: Checkout.file("fixtures/releases/\(release)/export").path)
     let plane = InMemoryControlPlane()
     try await KeyImport(file, into: .cluster, on: plane).write(to: plane)
-    #expect(plane.snapshot().metadata(prefix: []).entries.count == 6)
+    #expect(plane.snapshot().metadata(prefix: []).entries.count == keys)
   }
 
   private static let invoices = Keyspace<Int>("invoice/").keyed(by: Int.self)

@@ -15,12 +15,12 @@ struct FrozenMessageTests {
 
   init() throws { ttl = try #require(TimeToLive(.seconds(4))) }
 
-  @Test("A host's requests are those of release 0.8.0")
+  @Test("A host's requests are those of release 0.9.0")
   func hostRequests() throws {
     try check(HostSamples.requests(ttl: ttl), as: "Operation", in: "host-requests")
   }
 
-  @Test("The answers to a host are those of release 0.8.0")
+  @Test("The answers to a host are those of release 0.9.0")
   func hostAnswers() throws {
     let answers = HostSamples.answers
     let frozen = try check(bytes: answers.flatMap(\.pages), as: "HostPage", in: "host-answers")
@@ -31,7 +31,7 @@ struct FrozenMessageTests {
     }
   }
 
-  @Test("The requests to the elector are those of release 0.8.0")
+  @Test("The requests to the elector are those of release 0.9.0")
   func electorRequests() throws {
     let samples = HostSamples.electorRequests(ttl: ttl)
     let frozen = try check(
@@ -41,14 +41,14 @@ struct FrozenMessageTests {
     }
   }
 
-  @Test("The elector's answers are those of release 0.8.0")
+  @Test("The elector's answers are those of release 0.9.0")
   func electorAnswers() throws {
     let pages = HostSamples.electorAnswers
     let frozen = try check(bytes: pages.map(\.written), as: "ElectorAnswer", in: "elector-answers")
     #expect(pages.map(\.again) == frozen)
   }
 
-  @Test("The checked reads, watches and reviews are those of release 0.8.0")
+  @Test("The checked reads, watches and reviews are those of release 0.9.0")
   func laterRequests() throws {
     let key = MetadataKey(database: 2, bytes: [3])
     var read = CheckedRead()
@@ -79,7 +79,7 @@ struct FrozenMessageTests {
     _ = try check(bytes: samples, as: "Operation", in: "checked-reads")
   }
 
-  @Test("The queries of ranges are those of release 0.8.0")
+  @Test("The queries of ranges are those of release 0.9.0")
   func rangeQueries() throws {
     let range = MetadataRange(in: 2, from: [3], before: [4])
     var listing = RangeQuery(range, isReversed: true, limit: 5, omitsValues: true)
@@ -103,7 +103,7 @@ struct FrozenMessageTests {
     _ = try check(bytes: samples.map { $0.encoded() }, as: "Operation", in: "requests")
   }
 
-  @Test("The marks of listings, reads of many keys and the erasure are those of release 0.8.0")
+  @Test("The marks of listings, reads of many keys and the erasure are those of release 0.9.0")
   func keyRequests() throws {
     let mark = ListingMark(index: 1, readAt: 2, fingerprint: 3)
     var page = MetadataQuery(prefix: MetadataKey(database: 4, bytes: [5]), after: [6], limit: 7)
@@ -118,6 +118,24 @@ struct FrozenMessageTests {
       AionRPC.Operation.manage(.eraseHistory).encoded(),
     ]
     _ = try check(bytes: samples, as: "Operation", in: "keys")
+  }
+
+  @Test("The reads of indexes and sequences, and the expiry, are those of release 0.9.0")
+  func indexRequests() throws {
+    let index = try IndexDefinition(prefix: [1], by: "a,b:date:optional", isUnique: true)
+    let rows = IndexRange(MetadataRange(in: .cluster, from: [2], before: [3]), of: index)
+    var (page, count) = (CheckedRead(), CheckedRead())
+    page.subject = .rows(rows, isReversed: true, limit: 4)
+    count.subject = .rowCount(rows)
+    count.conditions = [StateCondition(.rows(rows, count: 5, highest: 6))]
+    count.overdueRule = .withinLimit
+    let samples = [
+      QueryRequest(page, .linearizable).encoded(), QueryRequest(count, .linearizable).encoded(),
+      QueryRequest(IndexesQuery(under: [7]), .linearizable).encoded(),
+      QueryRequest(SequenceQuery(), .linearizable).encoded(),
+      ExpiryRequest(ranges: [MetadataRange(in: 8, from: [9], before: nil)]).encoded(),
+    ]
+    _ = try check(bytes: samples, as: "Operation", in: "indexes")
   }
 
   private func check<Message: WireMessage & Equatable>(
@@ -137,7 +155,7 @@ struct FrozenMessageTests {
       #expect(try Protoc.encode(text, as: message, in: "operation").sorted() == bytes.sorted())
       return Data(bytes).base64EncodedString() + "\n" + text
     }
-    let file = Checkout.file("fixtures/releases/0.8.0/messages/\(fixture).txt")
+    let file = Checkout.file("fixtures/releases/0.9.0/messages/\(fixture).txt")
     let separator = "---\n"
     if ProcessInfo.processInfo.environment["AION_REWRITE"] != nil {
       let text = paragraphs.joined(separator: separator)

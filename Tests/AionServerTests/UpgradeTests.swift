@@ -76,7 +76,7 @@ struct UpgradeTests {
 
   @Test(
     "A store under load rolls to this release and back, with hosts of both",
-    arguments: [6, 7] as [FeatureLevel])
+    arguments: [6, 7, 8] as [FeatureLevel])
   func thereAndBack(from level: FeatureLevel) async throws {
     let folder = try LoopbackMembers()
     defer { folder.remove() }
@@ -307,9 +307,9 @@ struct UpgradeTests {
 struct PreviousRelease {
   static let isAtHand = ProcessInfo.processInfo.environment["AION_RELEASED"] != nil
 
-  let version = "0.8.0"
+  let version = "0.9.0"
   /// The highest feature level that it knows.
-  let level: FeatureLevel = 7
+  let level: FeatureLevel = 8
   /// Its `aiond`.
   let program = ProcessInfo.processInfo.environment["AION_RELEASED"] ?? ""
 

@@ -16,9 +16,9 @@ func bill(addresses: [Address], authority: String, token: String) async throws -
   configuration.token = token
 
   let invoices = Keyspace<Int>("billing/")
-  let amount = try await withRemoteControlPlane(configuration) { plane in
-    try await plane.put(120, at: "acme", in: invoices)
-    return try await plane.get("acme", from: invoices)
+  let amount = try await withRemoteControlPlane(configuration) { store in
+    try await store.put(120, at: "acme", in: invoices)
+    return try await store.get("acme", from: invoices)
   }
   return amount
 }

@@ -12,9 +12,9 @@ func grow(_ inode: Inode, in directory: Inode, by bytes: Int, edit: AtomicEdit) 
 
 let requests = Keyspace<Int>("requests/")
 
-func admit(_ client: String, on plane: some CommandProposer) async throws -> Bool {
+func admit(_ client: String, on store: some CommandProposer) async throws -> Bool {
   do {
-    try await plane.add(1, to: client, in: requests, atMost: 100, ttl: .seconds(60))
+    try await store.add(1, to: client, in: requests, atMost: 100, ttl: .seconds(60))
     return true
   } catch {
     guard case Refusals.boundPassed = error else { throw error }
@@ -34,36 +34,50 @@ func createFile(_ name: String, in directory: Inode, edit: AtomicEdit) async thr
 
 @Suite("The examples of counters and sequences", .timeLimit(.minutes(5)))
 struct CounterExamples {
-  private let plane = InMemoryControlPlane()
+  private let store = InMemoryControlPlane()
   private let root = Inode(rawValue: 1)
+
+  @Test("The first addition and the first id are 1, and the code expires")
+  func overview() async throws {
+    let views = Keyspace<Int>("views/")
+    let codes = Keyspace<String>("code/")
+
+    let count = try await store.add(1, to: "home", in: views)  // an atomic counter
+    let id = try await store.next(NumberSequence("order"))  // a unique id
+    try await store.put("493817", at: "anna", in: codes, ttl: .seconds(300))  // a key that expires
+    #expect(count == 1)
+    #expect(id == 1)
+    await store.advanceTime(by: .seconds(300))
+    #expect(try await store.get("anna", from: codes) == nil)
+  }
 
   @Test("A file does not grow if its directory would pass the quota")
   func quota() async throws {
     let inode = Inode(rawValue: 7)
-    try await plane.atomically { try await grow(inode, in: root, by: 1_000_000, edit: $0) }
+    try await store.atomically { try await grow(inode, in: root, by: 1_000_000, edit: $0) }
     let refusal = try await #require(throws: ClusterError.self) {
-      try await plane.atomically { try await grow(inode, in: root, by: 1, edit: $0) }
+      try await store.atomically { try await grow(inode, in: root, by: 1, edit: $0) }
     }
     #expect(Refusals.boundPassed ~= refusal)
-    #expect(try await plane.get(inode, from: files)?.size == 1_000_000)
-    try await plane.atomically { try await grow(inode, in: root, by: -400_000, edit: $0) }
-    #expect(try await plane.get(root, from: usedBytes) == 600_000)
+    #expect(try await store.get(inode, from: files)?.size == 1_000_000)
+    try await store.atomically { try await grow(inode, in: root, by: -400_000, edit: $0) }
+    #expect(try await store.get(root, from: usedBytes) == 600_000)
   }
 
   @Test("A client gets 100 requests a minute")
   func rateLimit() async throws {
-    let plane = InMemoryControlPlane()
-    for _ in 1...100 { #expect(try await admit("anna", on: plane)) }
-    #expect(try await admit("anna", on: plane) == false)
-    await plane.advanceTime(by: .seconds(60))
-    #expect(try await admit("anna", on: plane))
+    let store = InMemoryControlPlane()
+    for _ in 1...100 { #expect(try await admit("anna", on: store)) }
+    #expect(try await admit("anna", on: store) == false)
+    await store.advanceTime(by: .seconds(60))
+    #expect(try await admit("anna", on: store))
   }
 
   @Test("New files get the first numbers of their sequence, and an existing file keeps its own")
   func numbers() async throws {
     var numbers: [Int] = []
     for name in ["a", "b", "a"] {
-      let inode = try await plane.atomically { try await createFile(name, in: root, edit: $0) }
+      let inode = try await store.atomically { try await createFile(name, in: root, edit: $0) }
       numbers.append(inode.rawValue)
     }
     #expect(numbers == [2, 3, 2])
@@ -71,11 +85,11 @@ struct CounterExamples {
 
   @Test("A file that is created after a crash gets no number of an earlier one")
   func numbersAfterCrash() async throws {
-    try await CrashTest().run { plane in
-      _ = try await plane.atomically { try await createFile("a", in: root, edit: $0) }
-    } check: { plane, _ in
-      let earlier = try await plane.get((root, "a"), from: links)
-      let new = try await plane.atomically { try await createFile("b", in: root, edit: $0) }
+    try await CrashTest().run { store in
+      _ = try await store.atomically { try await createFile("a", in: root, edit: $0) }
+    } check: { store, _ in
+      let earlier = try await store.get((root, "a"), from: links)
+      let new = try await store.atomically { try await createFile("b", in: root, edit: $0) }
       try #require(new.rawValue != earlier?.rawValue)
     }
   }

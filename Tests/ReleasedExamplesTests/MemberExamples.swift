@@ -13,6 +13,30 @@ func carry(
   }
 }
 
+func greet(
+  directory: String, name: NodeID, founders: String,
+  serve: @Sendable (MemberServer) async throws -> Void
+) async throws {
+  // founders: "a=127.0.0.1:7401,b=127.0.0.1:7402,c=127.0.0.1:7403"; name: "a", "b" or "c"
+  let configuration = try ServerConfiguration(directory: directory, name: name, founders: founders)
+  try await withMemberServer(configuration) { server in
+    let store = server.client
+    try await store.put("hello", at: name.name, in: Keyspace<String>("greeting/"))
+    try await serve(server)  // the rest of your program
+  }
+}
+
+func runApplication(
+  _ configuration: ServerConfiguration, logger: Logger,
+  makeApplication: (RemoteControlPlane) -> any Service
+) async throws -> ServiceGroup {
+  let server = try await MemberServer.start(configuration, logger: logger)
+  try await server.untilReady()
+  let application = makeApplication(server.client)
+  let group = ServiceGroup(services: [server, application], logger: logger)
+  return group
+}
+
 func grow(directory: String, at address: Address) async throws -> MemberServer {
   var configuration = ServerConfiguration(directory: directory, name: .local, listen: address)
   configuration.upgrade = .automatic

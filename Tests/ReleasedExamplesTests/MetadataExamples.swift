@@ -1,5 +1,6 @@
 import AionCluster
 import Foundation
+import ServerSupport
 import Synchronization
 import Testing
 
@@ -57,21 +58,21 @@ let owners = Keyspace<UUID>("owner/")
 let progress = Keyspace<Int>("progress/")
 struct Replaced: Error {}
 
-func takeOver(_ job: String, on plane: some CommandProposer) async throws -> UUID {
+func takeOver(_ job: String, on store: some CommandProposer) async throws -> UUID {
   let token = UUID()
-  try await plane.put(token, at: job, in: owners)
+  try await store.put(token, at: job, in: owners)
   return token
 }
 
-func save(_ row: Int, of job: String, as token: UUID, on plane: some CommandProposer) async throws {
-  try await plane.atomically { edit in
+func save(_ row: Int, of job: String, as token: UUID, on store: some CommandProposer) async throws {
+  try await store.atomically { edit in
     guard try await edit.get(job, from: owners) == token else { throw Replaced() }
     try edit.put(row, at: job, in: progress)
   }
 }
 
-func claim(_ job: String, as token: UUID, on plane: any CommandProposer) async throws -> LogIndex? {
-  try await plane.atomicallyWithIndex { edit in
+func claim(_ job: String, as token: UUID, on store: any CommandProposer) async throws -> LogIndex? {
+  try await store.atomicallyWithIndex { edit in
     guard try await edit.get(job, from: owners) == nil else { return }
     try edit.put(token, at: job, in: owners)
   }.index
@@ -79,23 +80,17 @@ func claim(_ job: String, as token: UUID, on plane: any CommandProposer) async t
 
 let holds = Keyspace<HoldOwner>("hold/")
 
-func schedule(on plane: some CommandProposer) async throws {
-  try await plane.whileHolding("scheduler", in: holds, ttl: .seconds(10)) { _ in
-    try await plane.put(1, at: "scheduler", in: progress)
-  }
-}
-
 let commits = Keyspace<[String]>("commit/")
 
 struct Publisher {
   let remove: @Sendable ([String]) -> Void
 
-  func publish(_ files: [String], as id: String, on plane: any CommandProposer) async throws {
+  func publish(_ files: [String], as id: String, on store: any CommandProposer) async throws {
     do {
-      try await plane.atomically { try $0.put(files, at: id, in: commits) }
+      try await store.atomically { try $0.put(files, at: id, in: commits) }
     } catch {
       // In a new task, because this one may be cancelled. If the read fails, the files stay.
-      let stored = try await Task { try await plane.get(id, from: commits) }.value
+      let stored = try await Task { try await store.get(id, from: commits) }.value
       guard stored == nil else { return }
       remove(files)
       throw error
@@ -123,46 +118,6 @@ func keepCustomers(on plane: any CommandProposer, show: ([String]) -> Void) asyn
     try edit.put(Customer(database: database.id), at: "acme", in: customers)
   }
   for try await all in plane.observeNewest(customers) { show(all.map(\.key)) }
-}
-
-struct Queue<Job: Codable & Sendable> {
-  let plane: any CommandProposer
-  let waiting = Keyspace<Job>("job/waiting/")
-  let running = Keyspace<Job>("job/running/")
-
-  func add(_ job: Job) async throws {
-    let key = String(keyParts: WallTime(Date()).nanosecondsSince1970, UUID())
-    try await plane.put(job, at: key, in: waiting)
-  }
-
-  func take() async throws -> Keyspace<Job>.Entry? {
-    try await plane.atomically { edit in
-      guard let head = try await edit.list(waiting, limit: 1).first else { return nil }
-      try edit.delete(head.key, from: waiting)
-      try edit.put(head.value, at: head.key, in: running)
-      return head
-    }
-  }
-
-  func finish(_ key: String) async throws { try await plane.delete(key, from: running) }
-}
-
-/// Cancels an observer at its first state.
-private func firstShown<State: Sendable>(
-  by observer: @escaping @Sendable ((State) -> Void) async throws -> Void
-) async throws -> State? {
-  try await Task {
-    var first: State?
-    do {
-      try await observer { state in
-        first = first ?? state
-        withUnsafeCurrentTask { $0?.cancel() }
-      }
-    } catch {
-      guard error as? ClusterError == .cancelled else { throw error }
-    }
-    return first
-  }.value
 }
 
 @Suite("The examples of your own metadata", .timeLimit(.minutes(5)))
@@ -193,31 +148,37 @@ struct MetadataExamples {
     try await registry.create("acme", plan: "free")
     try await registry.addSeat(to: "acme")
     await #expect(throws: RegistryError.full) { try await registry.addSeat(to: "acme") }
+    var shown: [Int] = []
+    func show(_ all: [Keyspace<Tenant>.Entry]) {
+      shown = all.map(\.value.seats)
+      plane.endWatches()
+    }
     try await registry.create("zeta", plan: "free")
     try await registry.moveSeat(from: "acme", to: "zeta")
-    #expect(try await firstShown { try await registry.watch($0) }?.map(\.value.seats) == [0, 1])
+    try await registry.watch(show)
+    #expect(shown == [0, 1])
   }
 
   @Test("A part of a keyspace is listed and counted")
   func ranges() async throws {
-    let plane = InMemoryControlPlane()
+    let store = InMemoryControlPlane()
     for name in ["free", "gold", "trial"] {
-      try await plane.put(Plan(seats: 1), at: name, in: plans)
+      try await store.put(Plan(seats: 1), at: name, in: plans)
     }
-    let page = try await plane.list(plans, after: "free", limit: 100)
-    let lastTwenty = try await plane.list(plans, reversed: true, limit: 20)
-    let names = try await plane.keys(plans, before: "m")
-    let total = try await plane.count(plans)
+    let page = try await store.list(plans, after: "free", limit: 100)
+    let lastTwenty = try await store.list(plans, reversed: true, limit: 20)
+    let names = try await store.keys(plans, before: "m")
+    let total = try await store.count(plans)
     #expect(page.map(\.key) == ["gold", "trial"])
     #expect(lastTwenty.first?.key == "trial")
     #expect(names == ["free", "gold"])
     #expect(total == 3)
-    try await plane.put("no plan", at: "other", in: Keyspace("plan/"))
+    try await store.put("no plan", at: "other", in: Keyspace("plan/"))
     let readable = plans.skippingInvalid { key, error in print("plan \(key) is skipped: \(error)") }
-    #expect(try await plane.list(readable, limit: 9).count == 3)
+    #expect(try await store.list(readable, limit: 9).count == 3)
     let slimPlans = plans.dropping("fax", "prices.*.discount")
-    try await plane.putMetadata(Array("plan/old".utf8), value: Array(#"{"fax":1,"seats":2}"#.utf8))
-    try await plane.atomically { edit in
+    try await store.putMetadata(Array("plan/old".utf8), value: Array(#"{"fax":1,"seats":2}"#.utf8))
+    try await store.atomically { edit in
       #expect(try await edit.get("old", from: slimPlans)?.seats == 2)
       try edit.put(Plan(seats: 3), at: "old", in: slimPlans)
     }
@@ -225,56 +186,36 @@ struct MetadataExamples {
 
   @Test("A listed key gives its parts back")
   func parts() async throws {
-    let plane = InMemoryControlPlane()
+    let store = InMemoryControlPlane()
     var found: [(String, Int)] = []
     let versions = Keyspace<Int>("version/")
-    try await plane.put(7, at: 42, in: versions.within("sales/eu", "orders"))
-    for key in try await plane.keys(versions.within("sales/eu")) {
+    try await store.put(7, at: 42, in: versions.within("sales/eu", "orders"))
+    for key in try await store.keys(versions.within("sales/eu")) {
       if let (table, number) = key.keyParts(String.self, Int.self) { found.append((table, number)) }
     }
     #expect(found.map { "\($0) \($1)" } == ["orders 42"])
-    #expect(try await plane.keys(versions) == ["sales/eu,/orders,/00000000000000000042"])
-    #expect(try await plane.count(versions.within("sales")) == 0)
-  }
-
-  @Test("Four workers take each job of a queue once")
-  func queue() async throws {
-    let queue = Queue<Int>(plane: InMemoryControlPlane())
-    for job in 0..<40 { try await queue.add(job) }
-    let taken = try await withThrowingTaskGroup { workers in
-      for _ in 0..<4 {
-        workers.addTask {
-          var own: [Int] = []
-          while let (key, job) = try await queue.take() {
-            own.append(job)
-            try await queue.finish(key)
-          }
-          return own
-        }
-      }
-      return try await workers.reduce([], +)
-    }
-    #expect(taken.sorted() == Array(0..<40))
-    #expect(try await queue.plane.count(queue.running) == 0)
+    #expect(try await store.keys(versions) == ["sales/eu,/orders,/00000000000000000042"])
+    #expect(try await store.count(versions.within("sales")) == 0)
   }
 
   @Test("The first transaction with the catalog can run twice")
   func customers() async throws {
     let plane = InMemoryControlPlane()
-    for _ in 0..<2 {
-      #expect(try await firstShown { try await keepCustomers(on: plane, show: $0) } == ["acme"])
-    }
+    plane.endWatches()
+    var shown: [[String]] = []
+    for _ in 0..<2 { try await keepCustomers(on: plane) { shown.append($0) } }
+    #expect(shown == [["acme"], ["acme"]])
   }
 
   @Test("A publisher removes its files exactly if its commit has not applied")
   func publishing() async throws {
     let isRemoved = Mutex(false)
-    try await CrashTest(faults: .all).run { plane in
+    try await CrashTest(faults: .all).run { store in
       isRemoved.withLock { $0 = false }
       let publisher = Publisher { _ in isRemoved.withLock { $0 = true } }
-      try await publisher.publish(["file"], as: "1", on: plane)
-    } check: { plane, point in
-      let isStored = try await plane.get("1", from: commits) != nil
+      try await publisher.publish(["file"], as: "1", on: store)
+    } check: { store, point in
+      let isStored = try await store.get("1", from: commits) != nil
       try #require(!isStored || !isRemoved.withLock { $0 })
       try #require(isStored || !point.hasProgramReturned)
     }
@@ -282,26 +223,26 @@ struct MetadataExamples {
 
   @Test("A write and its cleanup agree on which came first", arguments: [false, true])
   func deciding(isCleanupFirst: Bool) async throws {
-    let plane = InMemoryControlPlane()
+    let store = InMemoryControlPlane()
     let order: [Fate] = isCleanupFirst ? [.abandoned, .committed] : [.committed, .abandoned]
     for wanted in order {
-      #expect(try await plane.atomically { try await decide("1", as: wanted, in: $0) } == order[0])
+      #expect(try await store.atomically { try await decide("1", as: wanted, in: $0) } == order[0])
     }
   }
 
   @Test("Only the first claim of a job gets a fence")
   func claiming() async throws {
-    let plane = InMemoryControlPlane()
-    #expect(try await claim("backfill", as: UUID(), on: plane) == plane.snapshot().applied)
-    #expect(try await claim("backfill", as: UUID(), on: plane) == nil)
+    let store = InMemoryControlPlane()
+    #expect(try await claim("backfill", as: UUID(), on: store) == store.snapshot().applied)
+    #expect(try await claim("backfill", as: UUID(), on: store) == nil)
   }
 
   @Test("A former owner of a job cannot save")
   func fencing() async throws {
-    let plane = InMemoryControlPlane()
-    let old = try await takeOver("backfill", on: plane)
-    try await save(2, of: "backfill", as: takeOver("backfill", on: plane), on: plane)
-    await #expect(throws: Replaced.self) { try await save(1, of: "backfill", as: old, on: plane) }
-    #expect(try await plane.get("backfill", from: progress) == 2)
+    let store = InMemoryControlPlane()
+    let old = try await takeOver("backfill", on: store)
+    try await save(2, of: "backfill", as: takeOver("backfill", on: store), on: store)
+    await #expect(throws: Replaced.self) { try await save(1, of: "backfill", as: old, on: store) }
+    #expect(try await store.get("backfill", from: progress) == 2)
   }
 }

@@ -1,6 +1,6 @@
 import AionRPC
 
-// The examples of Agents.md, Executing.md and ShardedStore.md in Docs/Building, word for word.
+// The examples of agents, fragments, hosts and routers in Docs/Shards and their doc comments.
 
 // MARK: Agents
 

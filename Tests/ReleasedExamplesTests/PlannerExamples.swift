@@ -1,6 +1,6 @@
 import AionCluster
 
-// The examples of Docs/Reference/Placement.md, word for word.
+// The examples of Docs/Shards/Placement.md and of `ClusterSpace`, word for word.
 
 func repairShards(on plane: DurableControlPlane) async throws -> [ReplicaRepairOutcome] {
   let state = plane.snapshot()

@@ -1,7 +1,7 @@
 import AionInspection
 
-func backUp(_ plane: DurableControlPlane, to file: String, newDirectory: String) async throws {
-  try await plane.backup(to: file)
+func backUp(_ store: DurableControlPlane, to file: String, newDirectory: String) async throws {
+  try await store.backup(to: file)
 
   let report = try await DurableControlPlane.restore(file, into: newDirectory)
   for doubt in report.doubts { print("warning:", doubt) }
@@ -11,10 +11,10 @@ func bringBack(on plane: DurableControlPlane, file: String) async throws {
   try await plane.restoreDatabase("shop", fromFile: file)
 }
 
-func watch(_ plane: DurableControlPlane, log: @escaping @Sendable (String) -> Void) async throws {
-  let events = plane.events()
+func watch(_ store: DurableControlPlane, log: @escaping @Sendable (String) -> Void) async throws {
+  let events = store.events()
   Task { for await event in events { log(event.description) } }
-  try await plane.untilFailed()
+  try await store.untilFailed()
 }
 
 func inspect(directory: String, version: CatalogVersion) throws -> (ClusterSnapshot, [LogIndex]) {
@@ -31,11 +31,11 @@ func inspect(directory: String, version: CatalogVersion) throws -> (ClusterSnaps
 }
 
 func deleteAndTell(
-  on plane: DurableControlPlane, plans: Keyspace<String>, directory: String,
+  on store: DurableControlPlane, plans: Keyspace<String>, directory: String,
   report: (String) -> Void
 ) async throws {
-  try await plane.writing(as: "anna", because: "ticket 812") {
-    try await plane.deleteAll(from: plans)
+  try await store.writing(as: "anna", because: "ticket 812") {
+    try await store.deleteAll(from: plans)
   }
 
   for change in try DirectoryReader(at: directory).changes(in: plans) where change.new == nil {
@@ -55,6 +55,6 @@ func openCarefully(directory: String) async throws -> DurableControlPlane {
 func openWithBackups(directory: String, folder: String) async throws -> DurableControlPlane {
   var configuration = DurableConfiguration()
   configuration.backups = BackupSchedule(folder: folder, every: .seconds(3_600), keep: 48)
-  let plane = try await DurableControlPlane.open(at: directory, configuration: configuration)
-  return plane
+  let store = try await DurableControlPlane.open(at: directory, configuration: configuration)
+  return store
 }

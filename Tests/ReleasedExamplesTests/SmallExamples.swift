@@ -14,14 +14,14 @@ private func announce(
   }
 }
 
-private func saveProgress(on plane: some CommandProposer, claimed: LogIndex) async throws {
+private func saveProgress(on store: some CommandProposer, claimed: LogIndex) async throws {
   let owner = StateCondition.metadata(Array("owner/backfill".utf8), hasIndex: claimed)
   let save = Command.putMetadata(Array("progress/backfill".utf8), value: Array("900".utf8))
-  _ = try await plane.propose(CommandBatch([.check(owner), save]))
+  _ = try await store.propose(CommandBatch([.check(owner), save]))
 }
 
-private func reportStatus(of plane: DurableControlPlane, gauge: (String, Int) -> Void) {
-  let status = plane.status()
+private func reportStatus(of store: DurableControlPlane, gauge: (String, Int) -> Void) {
+  let status = store.status()
   gauge("store_writable", status.health == .writable ? 1 : 0)
   gauge("store_queued_writes", status.queuedWrites)
   gauge("store_fsyncs", status.syncedBatches)

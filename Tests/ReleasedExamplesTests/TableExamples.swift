@@ -1,6 +1,6 @@
 import AionRPC
 
-// The examples of Docs/Building/Tables.md and Docs/Operating/Nodes.md, word for word.
+// The examples of tables and policies in Docs/Shards, word for word.
 
 func createOrders(
   on plane: RemoteControlPlane, in shop: DatabaseDescriptor

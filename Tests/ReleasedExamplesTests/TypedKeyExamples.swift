@@ -15,23 +15,23 @@ func size(of name: String, in directory: Inode, from store: some KeyReader) asyn
 
 @Suite("The examples of typed keys and of reading", .timeLimit(.minutes(5)))
 struct TypedKeyExamples {
-  private let plane = InMemoryControlPlane()
+  private let store = InMemoryControlPlane()
   private let root = Inode(rawValue: 1)
 
   private func addFile(_ name: String, number: Int, size: Int) async throws {
-    try await plane.put(File(size: size), at: Inode(rawValue: number), in: files)
-    try await plane.put(Inode(rawValue: number), at: (root, name), in: links)
+    try await store.put(File(size: size), at: Inode(rawValue: number), in: files)
+    try await store.put(Inode(rawValue: number), at: (root, name), in: links)
   }
 
   @Test("A listing within a directory has its names, and no other directory's")
   func listing() async throws {
     var names: [String] = []
-    try await plane.put(Inode(rawValue: 8), at: (Inode(rawValue: 10), "other"), in: links)
+    try await store.put(Inode(rawValue: 8), at: (Inode(rawValue: 10), "other"), in: links)
     let root = Inode(rawValue: 1)
-    try await plane.put(Inode(rawValue: 7), at: (root, "R&D"), in: links)
-    for try await (name, _) in plane.list(links.within(root)) { names.append(name) }
+    try await store.put(Inode(rawValue: 7), at: (root, "R&D"), in: links)
+    for try await (name, _) in store.list(links.within(root)) { names.append(name) }
     #expect(names == ["R&D"])
-    let stored = try await plane.keys(Keyspace<Inode>("link/"), limit: 1)
+    let stored = try await store.keys(Keyspace<Inode>("link/"), limit: 1)
     #expect(stored == ["00000000000000000001,/R,26D"])
   }
 
@@ -47,19 +47,19 @@ struct TypedKeyExamples {
 
   @Test("A key in another spelling ends a listing")
   func otherSpelling() async throws {
-    try await plane.put(root, at: "00000000000000000001,/R&D", in: Keyspace<Inode>("link/"))
-    let refusal = try await #require(throws: ClusterError.self) { try await plane.keys(links) }
+    try await store.put(root, at: "00000000000000000001,/R&D", in: Keyspace<Inode>("link/"))
+    let refusal = try await #require(throws: ClusterError.self) { try await store.keys(links) }
     #expect(Refusals.invalidValue ~= refusal)
   }
 
-  @Test("One function reads from a control plane, a snapshot, an edit and a hold")
+  @Test("One function reads from a store, a snapshot, an edit and a hold")
   func readers() async throws {
     try await addFile("notes", number: 7, size: 300)
-    let (plane, root) = (plane, root)
-    let present = try await size(of: "notes", in: root, from: plane)
-    let inOneState = try await size(of: "notes", in: root, from: plane.snapshot().reader)
-    let checked = try await plane.atomically { try await size(of: "notes", in: root, from: $0) }
-    let held = try await plane.whileHolding("reader", in: holds, ttl: .seconds(3_600)) { hold in
+    let (store, root) = (store, root)
+    let present = try await size(of: "notes", in: root, from: store)
+    let inOneState = try await size(of: "notes", in: root, from: store.snapshot().reader)
+    let checked = try await store.atomically { try await size(of: "notes", in: root, from: $0) }
+    let held = try await store.whileHolding("reader", in: holds, ttl: .seconds(3_600)) { hold in
       try await size(of: "notes", in: root, from: hold)
     }
     #expect([present, inOneState, checked, held] == [300, 300, 300, 300])
@@ -68,32 +68,35 @@ struct TypedKeyExamples {
   @Test("A get of many keys keeps their order, and has nil for a missing one")
   func manyKeys() async throws {
     try await addFile("a", number: 9, size: 90)
-    try await plane.put(Inode(rawValue: 8), at: (root, "b"), in: links)
+    try await store.put(Inode(rawValue: 8), at: (root, "b"), in: links)
     try await addFile("c", number: 7, size: 70)
-    let entries = try await plane.list(links.within(root), limit: 4_000)
-    let sizes = try await plane.get(entries.map(\.value), from: files).map { $0?.size }
+    let entries = try await store.list(links.within(root), limit: 4_000)
+    let sizes = try await store.get(entries.map(\.value), from: files).map { $0?.size }
     #expect(sizes == [90, nil, 70])
   }
 
   @Test("The deletion of a range leaves the key of its bound")
   func rangeDeletion() async throws {
     for (run, step) in [("run-6", 1), ("run-7", 99), ("run-7", 100), ("run-7", 101)] {
-      try await plane.put("", at: String(keyParts: run, step), in: Keyspace<String>("checkpoint/"))
+      try await store.put("", at: String(keyParts: run, step), in: Keyspace<String>("checkpoint/"))
     }
     let checkpoints = Keyspace<String>("checkpoint/").keyed(by: String.self, Int.self)
-    try await plane.deleteAll(from: checkpoints.within("run-7"), before: 100)
-    #expect(try await plane.keys(checkpoints).map(\.1) == [1, 100, 101])
+    try await store.deleteAll(from: checkpoints.within("run-7"), before: 100)
+    #expect(try await store.keys(checkpoints).map(\.1) == [1, 100, 101])
   }
 
-  @Test("An entry takes its key, its value and 128 bytes of the room")
+  @Test("An entry takes its key, its value and 128 bytes of the quota")
   func usage() async throws {
     var gauges: [String: Int] = [:]
     func gauge(_ name: String, _ value: Int) { gauges[name] = value }
-    try await plane.put(Plan(seats: 1), at: "free", in: plans)
-    let usage = try await plane.metadataUsage()
+    try await store.put(Plan(seats: 1), at: "free", in: plans)
+    #expect(try await store.metadataUsage().room.bytes == 256 << 20)
+    try await store.setMetadataRoom(.gibibytes(2))
+
+    let usage = try await store.metadataUsage()
     gauge("store_used_bytes", usage.used.bytes)
-    gauge("store_room_bytes", usage.room.bytes)
+    gauge("store_quota_bytes", usage.room.bytes)
     #expect(gauges["store_used_bytes"] == "plan/free".count + #"{"seats":1}"#.count + 128)
-    #expect(gauges["store_room_bytes"] == 256 << 20)
+    #expect(gauges["store_quota_bytes"] == 2 << 30)
   }
 }

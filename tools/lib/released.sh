@@ -1,7 +1,7 @@
 # Programs of releases, built once from their commits.
 
 # The last release of CHANGELOG.md, from which programs and groups come to this one.
-previous_commit=d4646fb7
+previous_commit=e86964be
 
 # The releases take turns in one folder, so that the packages they depend on are compiled once.
 released_sources=$build_directory/released/aion-cluster

@@ -2,5 +2,5 @@
 public enum Release {
   /// The name of the release (CHANGELOG.md). Files and messages have their own
   /// versions.
-  public static let version = "0.9.0"
+  public static let version = "0.10.0"
 }

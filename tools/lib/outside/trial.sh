@@ -12,7 +12,7 @@ make_dependent() {
   rm -rf "$outside"
   mkdir -p "$outside/app" "$outside/data"
   git clone -q "$package_root" "$outside/aion-cluster"
-  git -C "$outside/aion-cluster" tag -f 0.9.0 >/dev/null
+  git -C "$outside/aion-cluster" tag -f 0.10.0 >/dev/null
   sed "s,…,file://$outside," "$package_root/tools/lib/outside/Package.swift.in" >"$outside/app/Package.swift"
   add_program AionCluster Embedded 'print(try await embed(directory: "embedded").node)'
   add_program AionInspection Protection '
