@@ -94,7 +94,7 @@ struct EventStreamTests {
     }
   }
 
-  @Test("An id from before a new bootstrap gets a gap, and one of release 0.8.0 still resumes")
+  @Test("An id from before a new bootstrap gets a gap, and one of only the cluster resumes")
   func bootstrappedAgain() async throws {
     let members = try LoopbackMembers()
     defer { members.remove() }

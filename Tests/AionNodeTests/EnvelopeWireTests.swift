@@ -48,12 +48,11 @@ struct EnvelopeWireTests {
     } + reports
 
   private static let reports: [Envelope] = [
-    ClockReport(time: .epoch, sweptTerm: .zero),
-    ClockReport(time: WallTime(nanosecondsSince1970: -7), sweptTerm: 300),
+    ClockReport(time: .epoch), ClockReport(time: WallTime(nanosecondsSince1970: -7)),
   ].map { report in
     var envelope = Envelope(from: 1, to: 2, cluster: 7, incarnation: 11, bodies[0])
     envelope.clock = report
-    if report.sweptTerm > .zero { envelope.clock?.horizon = .last }
+    if report.time != .epoch { envelope.clock?.horizon = .last }
     return envelope
   }
 

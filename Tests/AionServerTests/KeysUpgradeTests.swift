@@ -15,7 +15,7 @@ struct KeysUpgradeTests {
   private let numbers = Keyspace<Int>("n/")
 
   /// That program reads the changes as a cache does, and fails where a cache would fetch the state.
-  @Test("It reads the additions of level 8 as commands that it knows, without a gap")
+  @Test("It reads the changes of keys without a gap")
   func changes() async throws {
     try await ClusterRig.run(founders: 1) { rig in
       try await withRemoteControlPlane(rig.client) { plane in
@@ -33,8 +33,6 @@ struct KeysUpgradeTests {
           ["changes", "--from", "\(start)", "--json"] + rig.clientOptions
         ).end()
         #expect(listing.exitCode == 0, "\(listing)")
-        #expect(
-          listing.output.contains(#""kind":"putExpiring","database":0,"key":"n/sum","value":"42""#))
         #expect(listing.output.contains(#""kind":"addToMetadata""#))
         #expect(listing.output.contains(#""kind":"expireMetadata","database":0,"key":"n/short""#))
       }
@@ -45,7 +43,7 @@ struct KeysUpgradeTests {
   func mixedMembers() async throws {
     try await ClusterRig.run(founders: 3, program: PreviousRelease().program) { rig in
       try await withRemoteControlPlane(rig.client) { plane in
-        try await keepLooking(for: "the level") { try await plane.status().featureLevel == 7 }
+        try await keepLooking(for: "the level") { try await plane.status().featureLevel == 8 }
         try await plane.put(1, at: "long", in: numbers, ttl: .hour)
         try rig.stop(1)
         try rig.start(1, running: #require(ProgramPath.find("aiond")))

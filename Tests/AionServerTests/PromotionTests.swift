@@ -17,7 +17,7 @@ struct PromotionTests {
     func contactsChanged(_ contacts: [GroupRecord.Contact]) {}
     func lostFiles(_ report: String) {}
     func noted(_ event: PlaneEvent) {}
-    func askLeader(toExpire _: [MetadataRange]) -> Bool { false }
+    func askLeader(toExpire _: [MetadataRange]) {}
     func vet(_ batch: CommandBatch) {}
     func vetBackup(of state: ClusterSnapshot) {}
     func noteScheduledBackup(at time: WallTime, isNew: Bool) {}

@@ -70,12 +70,12 @@ struct IndexModelTests {
   }
 
   @Test(
-    "Both have the same rows and refusals, and a cache of level 7 follows without indexes",
+    "Both have the same rows and refusals, and a cache of the previous release follows",
     arguments: 0..<TestRun.count(full: 100, quick: 3 as UInt64))
   func randomRun(seed: UInt64) throws {
     var (random, machine, model) = (SplitMix64(seed: seed), Machine(), Model())
-    try machine.apply(.raiseFeatureLevel(to: 8), .openSession)
-    var cache = ClusterState(try machine.snapshot.fetched(at: 7))
+    try machine.apply(.raiseFeatureLevel(to: .newest), .openSession)
+    var cache = ClusterState(try machine.snapshot.fetched(at: .oldestCaller))
     var refusals = 0
     for step in 1...500 as ClosedRange<UInt64> {
       var next = model
@@ -99,16 +99,15 @@ struct IndexModelTests {
       }
       try compare(machine.snapshot, with: model, context)
       let change = machine.state.change(by: batch, at: before.applied.next, to: outcome)
-      if change?.canBeFollowed(knowing: 7) == false {
-        try #require(batch.commands.count > 1, context)
-        cache = ClusterState(try machine.snapshot.fetched(at: 7))
-      } else if let readable = change?.readable(at: 7) {
-        try #require(readable.batch.levels.known <= 7, context)
+      if let readable = change?.readable(at: .oldestCaller) {
+        try #require(change?.canBeFollowed(knowing: .oldestCaller) == true, context)
         let follows = cache.apply(readable)
         try #require(follows, context)
       }
       let differences = cache.snapshot.differences(of: MetadataRecord.self, since: machine.snapshot)
-      try #require(differences.isEmpty && cache.snapshot.indexEntries.isEmpty, context)
+      try #require(differences.isEmpty, context)
+      try #require(
+        cache.snapshot.indexEntries.count == machine.snapshot.indexEntries.count, context)
       if step % 100 == 0 { machine.state = ClusterState(try machine.snapshot.fetched(at: .newest)) }
     }
     #expect(refusals > 5, "seed \(seed)")

@@ -136,7 +136,7 @@ private struct NoPeers: ReplicaDelegate {
   func failed(_: NodeFault) {}
   func lostFiles(_: String) {}
   func noted(_: PlaneEvent) {}
-  func askLeader(toExpire _: [MetadataRange]) -> Bool { false }
+  func askLeader(toExpire _: [MetadataRange]) {}
   func vet(_: CommandBatch) {}
   func vetBackup(of _: ClusterSnapshot) {}
   func noteScheduledBackup(at _: WallTime, isNew _: Bool) {}

@@ -52,17 +52,8 @@ struct CachedControlPlaneTests {
     shared.apply(CommandBatch(node(0)))
     let endpoint = try await shared.serve(1, clientLevel: .oldestCaller)
     let plane = try await CachedControlPlane.start(RemoteControlPlane(to: endpoint))
-    // It cannot follow the repetition of an addition that it does not know.
-    let session = SessionID(1)
-    shared.apply(CommandBatch(.openSession))
-    for sequence in [1, 2] as [SequenceNumber] {
-      let commands: [Command] = [
-        .applyOnce(key: [1], fingerprint: 1),
-        .addToMetadata([1], amount: 1, expiry: .unlessRenewed(within: .seconds(9))),
-      ]
-      let stamp = SessionStamp(session: session, sequence: sequence, answeredBelow: 1)
-      shared.apply(CommandBatch(commands, stamp: stamp).timed(at: .epoch, level: .newest))
-    }
+    // It cannot follow a batch with a command that it does not know.
+    shared.apply(CommandBatch([.raiseFeatureLevel(to: .newest), .putMetadata([1], value: [])]))
     for number in 1...3 { shared.apply(CommandBatch(node(number))) }
     try await plane.waitFor(epoch: shared.snapshot.placementEpoch)
     #expect(plane.snapshot().digest == shared.snapshot.readable(at: .oldestCaller).digest)

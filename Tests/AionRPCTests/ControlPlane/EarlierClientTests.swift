@@ -11,14 +11,14 @@ struct EarlierClientTests {
     return hello.refusalOfRelease?.description
   }
 
-  @Test("The hello refuses them with the step to take", arguments: 0...8 as ClosedRange<UInt32>)
+  @Test("The hello refuses them with the step to take", arguments: 0...9 as ClosedRange<UInt32>)
   func hello(number: UInt32) {
     let level = FeatureLevel(number)
     let peer = PeerIdentity(replica: 2, name: "b", address: "b:1")
     let member = refusal(of: .replica(peer, .messages), knowing: level)
-    #expect(member?.contains("Upgrade it to 0.8.0") == (number < 7 ? true : nil))
+    #expect(member?.contains("Upgrade it to 0.9.0") == (number < 8 ? true : nil))
     let client = refusal(of: .client(name: "c", token: nil), knowing: level)
-    #expect((client != nil) == (1...6).contains(number))
+    #expect((client != nil) == (1...7).contains(number))
   }
 
   @Test("A client that names no level can write and read, and gets neither state nor changes")
@@ -35,7 +35,7 @@ struct EarlierClientTests {
     await endpoint.close()
   }
 
-  @Test("A cache of level 7 follows additions, expiry and holds, and fetches the state only once")
+  @Test("An earlier cache follows additions, expiry and holds, and fetches the state only once")
   func earlierCache() async throws {
     let group = SharedPlane()
     let (old, new) = try await (group.serve(2, clientLevel: .oldestCaller), group.serve(1))

@@ -14,8 +14,6 @@ struct GroupExpiry: ExpiringLog {
   private let requestLimit: Int
   private let delegate: any ReplicaDelegate
 
-  private static let pollInterval = Duration.milliseconds(10)
-
   init(_ member: OpenMember, time: GroupTime, requestLimit: Int, delegate: any ReplicaDelegate) {
     self.time = time
     self.requestLimit = requestLimit
@@ -50,7 +48,6 @@ struct GroupExpiry: ExpiringLog {
   }
 
   func noteFirstSweep(of start: LogIndex, deleted count: Int) {
-    time.noteSweep(of: start)
     guard count > 0 else { return }
     delegate.noted(PlaneEvent(overdueKeys: count, in: start...catalog.applied, at: "--log", path))
   }
@@ -63,12 +60,7 @@ struct GroupExpiry: ExpiringLog {
       guard termStart != nil else { throw .notLeader(leader: nil, address: nil) }
       return
     }
-    let isJudged = try await delegate.askLeader(toExpire: ranges)
-    // A leader of release 0.8.0 only sweeps, and reports when the keys of earlier terms are gone.
-    while !isJudged, !time.isSwept {
-      try await catchUp()
-      try? await Task.sleep(for: Self.pollInterval)
-    }
+    try await delegate.askLeader(toExpire: ranges)
     try await catchUp()
   }
 

@@ -9,8 +9,6 @@ final class GroupTime: Sendable {
   private struct State {
     var clocks = VoterClocks()
     var leadership = NodeLeadership(role: .follower, leader: nil, term: .zero)
-    /// The newest term whose leader has deleted the keys that were overdue when it took over.
-    var sweptTerm = Term.zero
     /// The newest horizon of the leader, minus this member's monotonic time when it came.
     var horizonOffset: Duration?
   }
@@ -36,23 +34,11 @@ final class GroupTime: Sendable {
     state.withLock { $0.leadership.role == .leader ? $0.leadership.termStart : nil }
   }
 
-  /// Whether the leader has deleted the keys that were overdue at its election.
-  var isSwept: Bool { state.withLock { $0.sweptTerm >= max($0.leadership.term, 1) } }
-
   func note(_ leadership: NodeLeadership) {
     state.withLock { state in
       if leadership.leader != state.leadership.leader { state.horizonOffset = nil }
       state.leadership = leadership
     }
-  }
-
-  private func noteSweep(in term: Term) {
-    state.withLock { $0.sweptTerm = max($0.sweptTerm, term) }
-  }
-
-  func noteSweep(of termStart: LogIndex) {
-    let leadership = state.withLock { $0.leadership }
-    if leadership.termStart == termStart { noteSweep(in: leadership.term) }
   }
 
   func note(_ report: ClockReport, of member: ReplicaID) {
@@ -61,14 +47,13 @@ final class GroupTime: Sendable {
       state.clocks.note(report.time, of: member, at: now)
       if member == state.leadership.leader { state.horizonOffset = report.horizon.sinceEpoch - now }
     }
-    noteSweep(in: report.sweptTerm)
   }
 
   /// Adds this member's report to heartbeats, their replies and votes. So a new leader knows the
   /// clocks of a majority from its first moment.
   func reporting(in envelopes: [Envelope]) -> [Envelope] {
     guard envelopes.contains(where: { $0.timing != nil }) else { return envelopes }
-    var report = ClockReport(time: clock.wall, sweptTerm: state.withLock { $0.sweptTerm })
+    var report = ClockReport(time: clock.wall)
     if let termStart { report.horizon = clock.horizon(leading: termStart) }
     var reporting = envelopes
     for place in envelopes.indices where envelopes[place].timing != nil {

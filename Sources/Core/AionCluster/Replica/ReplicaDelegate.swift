@@ -28,9 +28,7 @@ package protocol ReplicaDelegate: Sendable {
   /// backups come from other threads.
   func noted(_ event: PlaneEvent)
   /// Has the leader delete the keys in these ranges that are overdue. Called in any task.
-  ///
-  /// - Returns: False if the leader's release does not know the request.
-  func askLeader(toExpire ranges: [MetadataRange]) async throws(ClusterError) -> Bool
+  func askLeader(toExpire ranges: [MetadataRange]) async throws(ClusterError)
 
   // The process knows what the hosts hold, and so more about the catalog than its member does.
 

@@ -22,12 +22,7 @@ package struct KeyExport {
     var follower = MetadataFollower(of: MetadataQuery(prefix: prefix), on: plane)
     keys = try await follower.list(into: SpooledKeys.self)
     // They are read after the keys, so they are past every number that those use.
-    do { sequences = try await plane.ask(SequenceQuery()) } catch {
-      guard error.isForbidden else { throw error }
-      warnings.append(
-        "a member of release 0.8.0 cannot tell the role keys its sequences, so they are left out; "
-          + "after an import, pass each a startingAt above the highest number in use")
-    }
+    sequences = try await plane.ask(SequenceQuery())
     if let omission = try? await plane.ask(MetadataUsageQuery(prefix: prefix)).omission {
       warnings.append(omission)
     }

@@ -47,11 +47,7 @@ package struct KeyImport {
     present = try await plane.entries(at: lines.map(\.key), in: database)
     try chooseLines()
     guard !file.sequences.isEmpty else { return }
-    var reached: [SequenceRecord] = []
-    // A member of release 0.8.0 cannot tell the role keys. To raise them all does no harm.
-    do { reached = try await plane.ask(SequenceQuery()) } catch {
-      guard error.isForbidden else { throw error }
-    }
+    let reached = try await plane.ask(SequenceQuery())
     sequences = SequenceRaise(
       to: file.sequences, from: reached, at: try await plane.ask(CheckedRead()).page.index)
     if let remark = sequences.remark { remarks.append(remark) }

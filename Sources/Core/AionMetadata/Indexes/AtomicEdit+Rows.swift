@@ -23,7 +23,6 @@ extension AtomicEdit {
   nonisolated(nonsending) package func count(of rows: IndexRange) async throws(ClusterError) -> Int
   {
     try await read(.rowCount(rows)) { draft, answer throws(ClusterError) in
-      try answer.requireIndexes()
       guard draft.writes.isUntouched(under: rows.index.prefix),
         draft.keysWithAdditions(in: MetadataRange(under: rows.index.prefix)).isEmpty
       else {
@@ -52,16 +51,8 @@ extension AtomicEdit {
       .rows(IndexRange(query.range, of: index), isReversed: query.isReversed, limit: limit)
     ) {
       draft, answer throws(ClusterError) in
-      try answer.requireIndexes()
-      return try note(&draft, answer, draft.writes.overlaying(answer.page, of: query, by: index))
+      try note(&draft, answer, draft.writes.overlaying(answer.page, of: query, by: index))
     }
-  }
-}
-
-extension CheckedRead.Answer {
-  /// A member of an earlier release skips a subject that it does not know, and answers no rows.
-  fileprivate func requireIndexes() throws(ClusterError) {
-    guard level >= .keepsIndexes else { throw .needsFeatureLevel(.keepsIndexes, current: level) }
   }
 }
 

@@ -15,8 +15,8 @@ public struct FeatureLevel: Identity {
   /// The lowest level at which a control plane runs. Lower levels occur only in stored data: a
   /// control plane raises them before it takes a write.
   package static let floor: FeatureLevel = 6
-  /// The level of release 0.8.0, the oldest whose members and clients work with this one.
-  package static let oldestCaller: FeatureLevel = 7
+  /// The level of release 0.9.0, the oldest whose members and clients work with this one.
+  package static let oldestCaller: FeatureLevel = 8
   /// The highest level that this release knows.
   public static let newest: FeatureLevel = 8
 
@@ -50,8 +50,6 @@ public struct FeatureLevel: Identity {
   package static let keepsIndexes: FeatureLevel = 8
   /// From this level on, members with tokens demand one of each other beyond loopback.
   package static let demandsTokens: FeatureLevel = 8
-  /// From this level on, the id of a server-sent event names its log, and not only its cluster.
-  package static let namesLogs: FeatureLevel = 8
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {

@@ -53,7 +53,6 @@ extension Envelope {
     if let timing { writer.message(16) { timing.encode(into: &$0) } }
     if let clock {
       writer.alwaysSint(17, clock.time.nanosecondsSince1970)
-      writer.varint(18, clock.sweptTerm.rawValue)
       if clock.horizon != clock.time { writer.alwaysSint(19, clock.horizon.nanosecondsSince1970) }
     }
   }
@@ -71,7 +70,6 @@ extension Envelope {
     var timing: Timing?
     var time: WallTime?
     var horizon: WallTime?
-    var sweptTerm = Term.zero
     while let field = try reader.next() {
       switch field.number {
       case 1: from = ReplicaID(try reader.uint64(field))
@@ -87,7 +85,6 @@ extension Envelope {
         var nested = try reader.message(field)
         timing = try Timing(from: &nested)
       case 17: time = WallTime(nanosecondsSince1970: try reader.sint(field))
-      case 18: sweptTerm = Term(try reader.uint64(field))
       case 19: horizon = WallTime(nanosecondsSince1970: try reader.sint(field))
       default: try reader.skip(field)
       }
@@ -99,7 +96,7 @@ extension Envelope {
       from: from, to: to, cluster: cluster.id, incarnation: incarnation, generation: generation,
       isRecovering: isRecovering, knownLevel: knownLevel, body)
     self.timing = timing
-    clock = time.map { ClockReport(time: $0, sweptTerm: sweptTerm) }
+    clock = time.map(ClockReport.init)
     if let horizon { clock?.horizon = horizon }
   }
 }

@@ -65,14 +65,11 @@ package struct Envelope: Hashable, Sendable {
 package struct ClockReport: Hashable, Sendable {
   /// The sender's wall clock.
   package let time: WallTime
-  /// The newest term whose leader is known to have deleted the keys that were overdue at its start.
-  package let sweptTerm: Term
   /// From a leader: no key with a later deadline is due. Unless it is sent, it equals `time`.
   package var horizon: WallTime
 
-  package init(time: WallTime, sweptTerm: Term) {
+  package init(time: WallTime) {
     self.time = time
-    self.sweptTerm = sweptTerm
     horizon = time
   }
 }

@@ -56,7 +56,6 @@ extension ChangeFilter {
         return prefix.starts(with: changed) || changed.starts(with: prefix)
       }
       return subject == .database(id)
-    case .gainedExpiry: return false
     }
   }
 }

@@ -50,7 +50,7 @@ package enum Interest: Hashable, Sendable {
 }
 
 extension Interest {
-  /// Each filter takes memory in the member. Members of release 0.8.0 take 1,024.
+  /// Each filter takes memory in the member.
   private static var mostFilters: Int { 65_536 }
 
   /// - Throws: If a member would not apply it.

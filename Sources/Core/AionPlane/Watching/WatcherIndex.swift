@@ -97,7 +97,6 @@ struct WatcherIndex {
           add(group)
           if !group.ofEntries.isEmpty { group.edits?.append(.init(key: key, value: value)) }
         }
-      case .gainedExpiry: break
       case .wholeDatabase(let id), .manyEntries(let id, _):
         for (filter, group) in groups[id] ?? [:] where filter.matches(topic) {
           add(group)

@@ -11,20 +11,16 @@ import AionText
 package struct LogName: Sendable {
   private let cluster: ClusterID
   private let incarnations: [Incarnation]
-  private let level: FeatureLevel
 
   /// - Parameter incarnations: Of the first members, by ascending ID.
-  package init(of cluster: ClusterID, incarnations: [Incarnation], at level: FeatureLevel) {
+  package init(of cluster: ClusterID, incarnations: [Incarnation]) {
     self.cluster = cluster
     self.incarnations = incarnations
-    self.level = level
   }
 
   /// Nil while the member starts or closes.
   var text: String? {
     guard let first = incarnations.first else { return nil }
-    // Members of release 0.8.0 accept only the cluster's id.
-    guard level >= .namesLogs else { return "\(cluster)" }
     let second = incarnations.dropFirst().first ?? first
     let marks = UInt128(first.rawValue) << 64 | UInt128(second.rawValue)
     return "\(ClusterID(cluster.rawValue ^ marks))"
@@ -33,6 +29,7 @@ package struct LogName: Sendable {
   func matches(_ text: String) -> Bool {
     guard let marks = UInt128(text, radix: 16).map({ $0 ^ cluster.rawValue }) else { return false }
     let halves = [UInt64(marks >> 64), UInt64(truncatingIfNeeded: marks)]
+    // Below feature level 8, a member of release 0.9.0 names only the cluster.
     return marks == 0 || incarnations.contains { halves.contains($0.rawValue) }
   }
 }

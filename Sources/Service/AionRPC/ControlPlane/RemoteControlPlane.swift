@@ -218,7 +218,7 @@ extension RemoteControlPlane {
       try await timed { () async throws(ClusterError) in
         if self.hasUnsettledWrites { try await self.settle(before: .ofClosure) }
         if self.freshness == .linearizable, ReadScope.ofClosure == .anything {
-          try await self.deleteOverdueKeys()
+          _ = try await self.link.answer(to: ExpiryRequest())
         }
         return try await self.link.snapshot(self.freshness)
       })

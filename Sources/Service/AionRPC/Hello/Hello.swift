@@ -33,15 +33,15 @@ package struct Hello: Hashable, Sendable {
     self.frameLimit = frameLimit
   }
 
-  /// Nil unless the caller is of a release before 0.8.0. A client that names no level is let
+  /// Nil unless the caller is of a release before 0.9.0. A client that names no level is let
   /// in, because it may be a program in another language.
   package var refusalOfRelease: HelloRefusal? {
     guard knownLevel < .oldestCaller else { return nil }
     if case .client = caller, knownLevel == .first { return nil }
     // Old releases print this error, and do not retry. They could not read a new kind of error.
     return .unauthenticated(
-      "it is of a release before 0.8.0. Upgrade it to 0.8.0 or later; upgrade the members of a "
-        + "group to 0.8.0 first, or stop them all")
+      "it is of a release before 0.9.0. Upgrade it to 0.9.0 or later; upgrade the members of a "
+        + "group to 0.9.0 first, or stop them all")
   }
 
   /// The kind of caller.

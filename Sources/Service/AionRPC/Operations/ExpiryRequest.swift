@@ -50,12 +50,3 @@ package struct ExpiryRequest: FurtherRequest {
     ranges = try encoded.map { range throws(WireError) in try MetadataRange(MessageFields(range)) }
   }
 }
-
-extension RemoteControlPlane {
-  /// A member of release 0.8.0 does not know the request, and deletes such keys ten times a second.
-  func deleteOverdueKeys() async throws(ClusterError) {
-    do throws(ClusterError) { _ = try await link.answer(to: ExpiryRequest()) } catch {
-      guard error.sqlState == "0A000" else { throw error }
-    }
-  }
-}

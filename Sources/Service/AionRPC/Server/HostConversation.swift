@@ -104,10 +104,8 @@ final class HostConversation: Conversation {
     let hello = admitted.hello
     if case .replica(let peer, _) = hello.caller {
       host.replicaHost?.met(peer.replica, with: hello.settings)
-      // A member of release 0.8.0 shows no token, and holds the level back anyway.
       let isAccepted = keyring.policy.accepts(memberToken: hello.memberToken)
-      host.replicaHost?.met(
-        peer.replica, lackingToken: !isAccepted && hello.knownLevel >= .demandsTokens)
+      host.replicaHost?.met(peer.replica, lackingToken: !isAccepted)
     }
     // Sent before the connection moves, since the other event loop may be blocked by a disk.
     let answer = Frame(.welcome, payload: admitted.welcome.encoded(within: connection.limits.hello))
@@ -239,7 +237,7 @@ final class HostConversation: Conversation {
 }
 
 extension Hello {
-  /// Members of release 0.8.0 show no token, so one is demanded only once none of them can be left.
+  /// A cluster below feature level 8 may have members without a token, and must not lose them.
   fileprivate func refusalOfToken(by host: any RequestHost, _ policy: AccessPolicy) -> HelloRefusal?
   {
     guard case .replica = caller, !policy.accepts(memberToken: memberToken),

@@ -71,9 +71,7 @@
 
   extension ReplicaService: APISource {
     var logName: LogName {
-      LogName(
-        of: cluster, incarnations: switchboard.plane?.firstIncarnations ?? [],
-        at: switchboard.featureLevel)
+      LogName(of: cluster, incarnations: switchboard.plane?.firstIncarnations ?? [])
     }
 
     func propose(

@@ -80,10 +80,6 @@ struct JoinCall {
       switch error {
       // This process lacks the right to join, so asking again would not help.
       case .forbidden: return .refused(reason: "\(error)")
-      case .notUnderstood:
-        return .later(
-          reason: "a member of release 0.8.0 cannot replace a member. Upgrade it, or run aionctl "
-            + "members remove \(name) and aiond join")
       default: throw error
       }
     }

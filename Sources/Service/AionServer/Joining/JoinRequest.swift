@@ -7,8 +7,7 @@ package struct JoinRequest: Hashable, Sendable, WireMessage {
   package var name: String
   /// The address of the process: host:port.
   package var address: String
-  /// As `Newcomer.onlyReplaces`. Such a request has another field number, because a leader of
-  /// release 0.8.0 would skip a flag, and add the process.
+  /// As `Newcomer.onlyReplaces`. Such a request has another field number.
   package var onlyReplaces: Bool
 
   private static let (joinField, replaceField): (UInt32, UInt32) = (101, 102)

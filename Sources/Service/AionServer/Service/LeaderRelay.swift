@@ -255,13 +255,11 @@ extension Switchboard {
     return ((try? OperationAnswer(decoding: payload)) ?? .refused(.outcomeUnknown), pages)
   }
 
-  func askLeader(toExpire ranges: [MetadataRange]) async throws(ClusterError) -> Bool {
+  func askLeader(toExpire ranges: [MetadataRange]) async throws(ClusterError) {
     switch await relay(ExpiryRequest(ranges: ranges), by: nil, within: .seconds(60)) {
     case nil: throw Task.isCancelled ? .cancelled : notLeader
-    case (.refused(let error), _)?:
-      guard error.sqlState == "0A000" else { throw error }
-      return false
-    case _?: return true
+    case (.refused(let error), _)?: throw error
+    case _?: break
     }
   }
 }

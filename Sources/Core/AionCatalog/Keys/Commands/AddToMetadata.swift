@@ -98,8 +98,6 @@ extension Addition: CatalogCommand {
       value == nil || expiresExistingKey && state.snapshot.expiry(of: key) == nil
     else { return .sum(sum) }
     state.put(ExpiryRecord(key: key, expiry: expiry, since: state.index))
-    guard value != nil else { return .sum(sum) }
-    state.note(.gainedExpiry(key, expiry, isAboveQuota: !state.snapshot.hasMetadataRoom(for: 0)))
     return .sum(sum)
   }
 }

@@ -184,12 +184,3 @@ extension Refusals {
       + "delete smaller ranges, or drop the index meanwhile"
   }
 }
-
-extension ClusterError {
-  /// Whether a state without indexes might have accepted the batch, or refused it in other words.
-  var mayComeFromIndexes: Bool {
-    Refusals.duplicate ~= self || Refusals.notIndexable ~= self
-      || Refusals.tooManyIndexedKeys ~= self
-      || Refusals.overLimit ~= self || Refusals.invalidArgument ~= self
-  }
-}

@@ -55,9 +55,5 @@ package enum ChangeSummary: Sendable {
     case entry(key: [UInt8], value: [UInt8]?, DatabaseID)
     /// More entries than a summary holds. Their watchers must list them again.
     case manyEntries(DatabaseID, prefix: [UInt8] = [])
-    /// An addition has given its expiry to a key that existed. No filter matches it. The caches of
-    /// the previous release need it, because their own addition would not do that. They get a put,
-    /// whose outcome depends on whether the keys were above their quota.
-    indirect case gainedExpiry(MetadataKey, KeyExpiry, isAboveQuota: Bool)
   }
 }
