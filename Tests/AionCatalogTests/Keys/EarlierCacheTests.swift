@@ -28,7 +28,7 @@ struct EarlierCacheTests {
       let group = machine.snapshot
       let context: Comment = "seed \(seed), \(batch), \(outcome): \(TestRun.command())"
       try #require(change.canBeFollowed(knowing: level), context)
-      let readable = try #require(change.readable(at: level), context)
+      let readable = change.readable(at: level)
       for place in caches.indices {
         let found = caches[place].apply(readable.batch, at: index)
         try #require(found == readable.outcome, context)

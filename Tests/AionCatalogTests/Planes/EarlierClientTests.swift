@@ -18,7 +18,7 @@ struct EarlierClientTests {
       let outcome = state.apply(batch, at: index)
       guard let change = state.change(by: batch, at: index, to: outcome) else { continue }
       let context: Comment = "seed \(seed), \(batch): \(TestRun.command())"
-      guard let readable = change.readable(at: .oldestCaller) else { continue }
+      let readable = change.readable(at: .oldestCaller)
       if change.canBeFollowed(knowing: .oldestCaller), follower.apply(readable) {
         try #require(readable.batch.levels.known <= .oldestCaller, context)
         followed += 1

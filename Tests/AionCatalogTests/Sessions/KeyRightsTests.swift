@@ -37,7 +37,7 @@ struct KeyRightsTests {
       Set(allowed.map(\.kind)) == [
         "putMetadata", "deleteMetadata", "deleteMetadataPrefix", "check", "openSession",
         "applyOnce", "putExpiring", "renewMetadata", "addToMetadata", "deleteMetadataRange",
-        "reserveNumbers", "buildIndex", "dropIndex",
+        "reserveNumbers", "buildIndex", "dropIndex", "dropUnfinishedIndex",
       ])
   }
 
@@ -130,7 +130,8 @@ struct KeyRightsTests {
       }
       return reads + [
         MetadataQuery(key: key), MetadataQuery(prefix: key), RangeQuery(range),
-        CountQuery(of: range), IndexesQuery(under: key.bytes),
+        CountQuery(of: range), IndexesQuery(under: key.bytes), IndexUsageQuery(under: key.bytes),
+        IndexCheck(of: IndexDefinition(prefix: key.bytes, fields: [])),
       ]
     }
     for query in queries(of: own) { #expect(throws: Never.self) { try billing.check(query) } }

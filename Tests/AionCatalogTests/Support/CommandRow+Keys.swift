@@ -171,6 +171,11 @@ extension CommandRow {
       .sample(
         .dropIndex(.sample), #"drop the unique index of "i/" by a,b:date:optional"#,
         #"{"kind":"dropIndex","prefix":"i/","by":"a,b:date:optional","unique":true}"#),
+    CommandRow(weight: 2) { .dropUnfinishedIndex($0.index()) }
+      .sample(
+        .dropUnfinishedIndex(.sample),
+        #"drop the unique index of "i/" by a,b:date:optional, if it is unfinished"#,
+        #"{"kind":"dropUnfinishedIndex","prefix":"i/","by":"a,b:date:optional","unique":true}"#),
   ]
 }
 

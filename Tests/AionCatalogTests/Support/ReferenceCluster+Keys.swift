@@ -18,6 +18,7 @@ extension ReferenceCluster {
       level = 8
     }
     if case .changesIndex = command.keys { level = 8 }
+    if case .dropUnfinishedIndex = command { level = 9 }
     if featureLevel < level { throw .needsFeatureLevel(level, current: featureLevel) }
     switch command {
     case .putExpiring(let bytes, let value, let database, let expected, let expiry):
@@ -56,6 +57,8 @@ extension ReferenceCluster {
       return .reserved(first: try reserve(count, of: name, from: first, at: time, Int(index)))
     case .buildIndex(let definition): extras.indexes.insert(definition)
     case .dropIndex(let definition): extras.indexes.remove(definition)
+    // Its indexes have no keys, so one step builds them.
+    case .dropUnfinishedIndex: break
     default: Issue.record("ReferenceCluster lacks the rules of \(command.kind)")
     }
     return .done

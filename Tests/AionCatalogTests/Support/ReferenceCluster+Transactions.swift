@@ -62,7 +62,7 @@ extension ReferenceCluster {
     case .dropKeeping, .dropHidingKeys, .undrop, .purge, .barNode:
       try applyToDrops(command, at: index)
     case .putExpiring, .renewMetadata, .expireMetadata, .addToMetadata, .deleteMetadataRange,
-      .reserveNumbers, .buildIndex, .dropIndex:
+      .reserveNumbers, .buildIndex, .dropIndex, .dropUnfinishedIndex:
       return try applyToKeys(command, at: index)
     default:
       if featureLevel < 2 { throw .needsFeatureLevel(2, current: featureLevel) }

@@ -39,6 +39,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
   let queue: MemberQueue
   let unsettled: UnsettledWrites
   let losses: LossGate
+  private let indexes: IndexGate
   package let feed: ChangeFeed
   let board: StatusBoard
   let room: EnvelopeRoom
@@ -65,6 +66,7 @@ public final class ReplicatedControlPlane: ControlPlane, ClusterCatalog, TxnCoor
     queue = replica.queue
     unsettled = replica.unsettled
     losses = LossGate(of: replica.catalog, before: replica.queue)
+    indexes = IndexGate(of: replica.catalog)
     feed = replica.feed
     board = replica.board
     closeLatch = replica.closeLatch
@@ -173,7 +175,7 @@ extension ReplicatedControlPlane {
         try await write(own.completing(origin: program))
       }
     } catch {
-      throw error.withAdviceOnRoom
+      throw error.withAdvice
     }
   }
 
@@ -226,6 +228,7 @@ extension ReplicatedControlPlane: QueuedLog {
 
   package func needsReview(_ batch: CommandBatch) -> Bool {
     isBelowFloor || needsVetting(batch) || mayRemovePassword(batch) || concernsLosses(batch)
+      || indexes.refusal(of: batch) != nil
   }
 
   func review(_ batch: CommandBatch) async throws(ClusterError) -> Bool {
@@ -233,7 +236,10 @@ extension ReplicatedControlPlane: QueuedLog {
     if needsVetting(batch) { try await delegate.vet(batch) }
     let keepsPassword = mayRemovePassword(batch) && delegate.keepsLastPassword
     // A new leader may not have applied the last entries of the former one yet.
-    if keepsPassword || concernsLosses(batch) { try await confirmRead() }
+    if keepsPassword || concernsLosses(batch) || indexes.refusal(of: batch) != nil {
+      try await confirmRead()
+    }
+    if let refusal = indexes.refusal(of: batch) { throw refusal }
     return keepsPassword
   }
 

@@ -189,6 +189,9 @@ extension MemberRunner {
     if let warning = board.status(queuedWrites: 0).lockWarning {
       post(PlaneEvent(.warning, "the data directory is not locked", ["reason": warning]))
     }
+    for warning in self.member.catalog.snapshot.warningsOfIndexes {
+      post(PlaneEvent(.warning, "an index has misplaced rows", ["reason": warning]))
+    }
     keepRoom()
     self.member.markStateOfCopy()
     if group != nil {

@@ -18,6 +18,7 @@ final class EmbeddedLog: EmbeddedWriter, QueuedLog {
   let unsettled: UnsettledWrites
   let expirer: Expirer
   private let catalog: SharedCatalog
+  private let indexes: IndexGate
   private let board: StatusBoard
   private let runner: LoneMemberRunner?
   private let path: String
@@ -34,6 +35,7 @@ final class EmbeddedLog: EmbeddedWriter, QueuedLog {
     unsettled = member.unsettled
     expirer = Expirer(of: LoneExpiry(member, maximumLevel: self.maximumLevel), by: member.clock)
     catalog = member.catalog
+    indexes = IndexGate(of: member.catalog)
     board = member.board
     runner = member.runner
     path = member.path
@@ -77,7 +79,8 @@ final class EmbeddedLog: EmbeddedWriter, QueuedLog {
 
   func review(_ batch: CommandBatch) -> Bool { false }
 
-  func complete(_ batch: inout CommandBatch) {
+  func complete(_ batch: inout CommandBatch) throws(ClusterError) {
+    if let refusal = indexes.refusal(of: batch) { throw refusal }
     // The usual case needs no copy of the batch.
     guard batch.origin != nil else { return batch.origin = program }
     batch = batch.completing(origin: program)

@@ -69,10 +69,3 @@ package struct ChangeBurst {
       .joined(separator: " ")
   }
 }
-
-extension [UInt8] {
-  /// The key as an argument of a printed command. A leading dash would be read as an option.
-  package var shellArgument: String {
-    shellWord(first == UInt8(ascii: "-") ? #"\x2d"# + Array(dropFirst()).escaped : escaped)
-  }
-}

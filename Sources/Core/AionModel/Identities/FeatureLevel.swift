@@ -18,7 +18,7 @@ public struct FeatureLevel: Identity {
   /// The level of release 0.9.0, the oldest whose members and clients work with this one.
   package static let oldestCaller: FeatureLevel = 8
   /// The highest level that this release knows.
-  public static let newest: FeatureLevel = 8
+  public static let newest: FeatureLevel = 9
 
   /// From this level on, copies are deleted only on evidence (Docs/Internals/Safety.md).
   package static let keepsCopies: FeatureLevel = 3
@@ -50,6 +50,9 @@ public struct FeatureLevel: Identity {
   package static let keepsIndexes: FeatureLevel = 8
   /// From this level on, members with tokens demand one of each other beyond loopback.
   package static let demandsTokens: FeatureLevel = 8
+  /// From this level on, an index rejects a date that it cannot sort, a batch ends at the first
+  /// flaw of an index, and an index can be dropped only if it is unfinished.
+  package static let guardsIndexes: FeatureLevel = 9
 
   /// The features that the level adds, for people; nil for a level that this release does not know.
   public var summary: String? {
@@ -63,6 +66,7 @@ public struct FeatureLevel: Identity {
     case 6: "conditions on ranges and counts, more room for metadata, and sessions with random ids"
     case 7: "counters, sequences, keys that expire, quick drops, and lasting idempotency keys"
     case 8: "indexes, an addition's TTL for any counter without one, and tokens between members"
+    case 9: "stricter checks of indexes, and the atomic removal of one that could not be built"
     default: nil
     }
   }

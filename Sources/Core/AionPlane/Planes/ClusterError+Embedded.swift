@@ -21,7 +21,7 @@ extension ClusterError {
   @inline(never)
   package var forEmbedder: ClusterError {
     guard case .other(let sqlState, let message) = self else { return self }
-    if isOfFullRoom { return withAdviceOnRoom }
+    if isOfFullRoom || isOfTooManyRows { return withAdvice }
     if let (old, new) = Self.endings.first(where: { message.hasSuffix($0.key) }) {
       return .other(sqlState: sqlState, message: message.dropLast(old.count) + new)
     }

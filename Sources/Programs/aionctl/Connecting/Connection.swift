@@ -250,7 +250,7 @@ extension ClusterError {
   /// Its description, in which the advice for a full room names a command and no Swift function.
   var forOperator: String {
     guard isOfFullRoom else { return description }
-    return withAdviceOnRoom.description.replacing("setMetadataRoom", with: "aionctl metadata room")
+    return withAdvice.description.replacing("setMetadataRoom", with: "aionctl metadata room")
   }
 
   /// Whether the error is about the connection, or leaves the outcome open: it is no answer.

@@ -64,7 +64,7 @@ struct Problem: Error {
     if let problem = error as? Problem {
       self = problem
     } else if let refusal = error as? ClusterError {
-      self.init(Self.status(of: refusal), refusal.sqlState, refusal.withAdviceOnRoom.message)
+      self.init(Self.status(of: refusal), refusal.sqlState, refusal.withAdvice.message)
       if status == 429 { headers.add(name: "retry-after", value: "1") }
     } else {
       self.init(400, "08P01", "the request cannot be read")

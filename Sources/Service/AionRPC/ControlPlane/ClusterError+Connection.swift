@@ -34,7 +34,7 @@ extension ClusterError {
     sqlState: "57014", message: "the write was cancelled before it was sent")
 
   /// As the public calls throw it.
-  var forCaller: ClusterError { self == .cancelledUnsent ? .cancelled : withAdviceOnRoom }
+  var forCaller: ClusterError { self == .cancelledUnsent ? .cancelled : withAdvice }
 
   static let queryUnknown = ClusterError.other(
     sqlState: "0A000", message: "the server does not know this query; upgrade it")

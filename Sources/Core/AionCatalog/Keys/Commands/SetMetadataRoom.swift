@@ -88,11 +88,15 @@ extension ClusterError {
     Refusals.overLimit ~= self && message.hasPrefix(Self.allMetadata)
   }
 
-  /// The refusal of a full room with what a program can do. The state machine's own text cannot
-  /// change, because sessions store it.
-  package var withAdviceOnRoom: ClusterError {
-    let advice = "; delete keys, or raise that limit with setMetadataRoom"
-    guard isOfFullRoom, !message.hasSuffix(advice) else { return self }
+  /// The refusal of a full quota, or of too many rows, with what a program can do. The state
+  /// machine's own text cannot change, because sessions store it.
+  package var withAdvice: ClusterError {
+    guard isOfFullRoom || isOfTooManyRows else { return self }
+    let advice =
+      isOfFullRoom
+      ? "; delete keys, or raise that limit with setMetadataRoom"
+      : "; to delete many keys, use deleteAll with inSteps, or aionctl metadata delete --in-steps"
+    guard !message.hasSuffix(advice) else { return self }
     return .other(sqlState: sqlState, message: message + advice)
   }
 }

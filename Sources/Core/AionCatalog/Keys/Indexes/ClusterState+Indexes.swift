@@ -44,26 +44,29 @@ extension ClusterState {
   @inline(never)
   mutating func updateIndexes(from old: MetadataRecord?, to new: MetadataRecord?) {
     guard let key = (new ?? old)?.key else { return }
-    for index in snapshot.indexes(over: key) where index.covers(key) {
-      update(index, from: old, to: new)
-    }
+    let indexes = snapshot.indexes(over: key)
+    guard !indexes.isEmpty else { return }
+    let before = old.map { ($0, ScannedValue($0.entry.value, for: indexes)) }
+    let after = new.map { ($0, ScannedValue($0.entry.value, for: indexes)) }
+    for index in indexes where index.covers(key) { update(index, from: before, to: after) }
   }
 
+  typealias ScannedRecord = (record: MetadataRecord, value: ScannedValue)
+
   mutating func update(
-    _ index: IndexRecord, from old: MetadataRecord?, to new: MetadataRecord?,
-    isOfBuild: Bool = false
+    _ index: IndexRecord, from old: ScannedRecord?, to new: ScannedRecord?, isOfBuild: Bool = false
   ) {
-    let before = old.flatMap { try? index.definition.fieldBytes(of: $0.entry.value) }
-    let after = new.flatMap { fields(of: $0, in: index) }
+    let before = old.flatMap { try? index.definition.fieldBytes(of: $0.value) }
+    let after = new.flatMap { fields(of: $0, in: index, replacing: old?.record) }
     var isChanged = false
-    if let old, let before, before != after {
+    if let old = old?.record, let before, before != after {
       let key = IndexEntry(of: index, fields: before, for: old.entry).key
       if let removed = snapshot.indexEntries.removeValue(forKey: key) {
         forget(removed)
         isChanged = true
       }
     }
-    if let new, let after {
+    if let new = new?.record, let after {
       let entry = IndexEntry(of: index, fields: after, for: new.entry)
       let stored = entry.stored(with: entry.hash(using: &scratch))
       addToDigest(stored.hash)
@@ -80,14 +83,21 @@ extension ClusterState {
   }
 
   /// Nil if the key gets no entry.
-  private mutating func fields(of record: MetadataRecord, in index: IndexRecord) -> [UInt8]? {
+  private mutating func fields(
+    of new: ScannedRecord, in index: IndexRecord, replacing old: MetadataRecord?
+  ) -> [UInt8]? {
+    let (definition, key) = (index.definition, new.record.key)
+    let isGuarded = snapshot.featureLevel >= .guardsIndexes
     do throws(IndexDefinition.Flaw) {
-      guard let fields = try index.definition.fieldBytes(of: record.entry.value) else { return nil }
-      let length = fields.count + record.entry.key.count - index.definition.prefix.bytes.count
-      guard length > Limits.metadataKeyLength.bytes else { return fields }
-      throw IndexDefinition.Flaw(words: "its fields and its key take \(length) bytes, and 1024 fit")
+      // A misplaced row must survive a renewal of its key.
+      return try definition.checkedFields(
+        of: new.value, at: key.bytes,
+        checksDates: isGuarded && old?.entry.value != new.record.entry.value)
     } catch {
-      refuse(Refusals.notIndexable((record.key.words, index.definition.words, error.words)))
+      refuse(
+        isGuarded
+          ? definition.refusal(of: key, for: error)
+          : Refusals.notIndexable((key.words, definition.words, error.words)))
       return nil
     }
   }
@@ -137,12 +147,18 @@ extension ClusterState {
     countIndexBytes(-discard(entries))
   }
 
+  /// The checks that no later command can make pass. From feature level 9 on they follow each
+  /// command, so that an oversized batch ends early. Before, a later command decides the refusal.
+  func checkIndexChanges() throws(ClusterError) {
+    if let refusal = indexEffects.refusal { throw refusal }
+    try require(indexEffects.changes, atMost: IndexEffects.mostChanges, ClusterError.indexChanges)
+  }
+
   /// Call it after the last command of a batch.
   ///
   /// - Parameter length: What all metadata took before the batch.
   func checkIndexes(since length: ByteCount) throws(ClusterError) {
-    if let refusal = indexEffects.refusal { throw refusal }
-    try require(indexEffects.changes, atMost: IndexEffects.mostChanges, "index entries of a batch")
+    try checkIndexChanges()
     for (index, fields, key, isOfBuild) in indexEffects.uniques {
       let equal = snapshot.indexEntries.elements(under: index.entryKey(fields))
       guard equal.count > 1 else { continue }
@@ -182,5 +198,26 @@ extension Refusals {
   package static let tooManyIndexedKeys = NamedRefusal("ZA150") { (prefix: String) in
     "a batch may delete 10000 of the indexed keys under \"\(prefix)\" by ranges, or all of them; "
       + "delete smaller ranges, or drop the index meanwhile"
+  }
+}
+
+extension IndexDefinition {
+  /// A session stores it from feature level 9 on, so the text never changes.
+  func refusal(of key: MetadataKey, for flaw: Flaw) -> ClusterError {
+    let plain = Refusals.notIndexable((key.words, words, flaw.details))
+    return .other(
+      sqlState: plain.sqlState,
+      message: plain.message + ": give dropIndex the declaration with these very fields, or run "
+        + "aionctl metadata index drop \(arguments)")
+  }
+}
+
+extension ClusterError {
+  static let indexChanges = "index entries of a batch"
+
+  /// Whether a batch changes more rows of indexes than one may.
+  package var isOfTooManyRows: Bool {
+    Refusals.tooManyIndexedKeys ~= self
+      || Refusals.overLimit ~= self && message.hasPrefix(Self.indexChanges)
   }
 }

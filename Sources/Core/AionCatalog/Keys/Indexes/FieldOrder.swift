@@ -17,17 +17,24 @@ extension IndexDefinition {
   /// Why a value cannot be in an index. Part of refusals, so the texts never change.
   package struct Flaw: Error, Equatable {
     package let words: String
+    /// The byte at which a value ceases to be JSON.
+    var offset: Int?
+
+    /// The reason that refusals give from feature level 9 on.
+    var details: String { words + (offset.map { " (see byte \($0))" } ?? "") }
   }
 
   /// The fields of a value, with which its entry begins. Nil if it lacks an optional field.
   package func fieldBytes(of json: [UInt8]) throws(Flaw) -> [UInt8]? {
-    guard let tokens = FieldScanner.tokens(of: fields, in: json) else {
-      throw Flaw(words: "it is no JSON object")
-    }
+    try fieldBytes(of: ScannedValue(json, for: fields))
+  }
+
+  func fieldBytes(of value: ScannedValue) throws(Flaw) -> [UInt8]? {
     var bytes: [UInt8] = []
     bytes.reserveCapacity(64)
     var isComplete = true
-    for (field, token) in zip(fields, tokens) {
+    for field in fields {
+      let token = try value.token(of: field)
       if case .null = token {
         guard field.isOptional else {
           throw Flaw(words: "it lacks the field \(field.name.escaped)")
@@ -40,12 +47,62 @@ extension IndexDefinition {
     return isComplete ? bytes : nil
   }
 
+  /// As `fieldBytes`, for a value that is written.
+  ///
+  /// - Parameter checksDates: Before feature level 9, a field with `:date` took any other scalar,
+  ///   and sorted it before or after all dates.
+  func checkedFields(
+    of value: ScannedValue, at key: [UInt8], checksDates: Bool
+  ) throws(Flaw) -> [UInt8]? {
+    guard let bytes = try fieldBytes(of: value) else { return nil }
+    let length = bytes.count + key.count - prefix.bytes.count
+    guard length <= Limits.metadataKeyLength.bytes else {
+      throw Flaw(words: "its fields and its key take \(length) bytes, and 1024 fit")
+    }
+    guard checksDates, hasDates, let field = bytes.withUnsafeBufferPointer(misplacedField) else {
+      return bytes
+    }
+    throw Flaw(words: "its field \(field.name.escaped) is no \(Self.dates)")
+  }
+
+  var hasDates: Bool { fields.contains { $0.kind == .date } }
+
+  /// The first field with `:date` for which this position has no date.
+  func misplacedField(in position: UnsafeBufferPointer<UInt8>) -> Field? {
+    var rest = position[...]
+    for field in fields {
+      guard let tag = rest.popFirst() else { return nil }
+      if field.kind == .date, tag != 0x30 { return field }
+      switch tag {
+      case 0x20: rest = rest.dropFirst(4).drop { $0 != 0xFF }.dropFirst()
+      case 0x22: rest = rest.dropFirst(4).drop { $0 != 0 }.dropFirst()
+      case 0x30: rest = rest.dropFirst(5).drop { $0 != 0 }.dropFirst()
+      case 0x40:
+        repeat { rest = rest.drop { $0 != 0 }.dropFirst() } while rest.popFirst() == 0xFF
+      default: break
+      }
+    }
+    return nil
+  }
+
+  /// The JSON of a row's field with `:date`; nil if it is no string.
+  package func date(ofField number: Int, in json: [UInt8]) -> [UInt8]? {
+    guard case .string(let text)? = try? ScannedValue(json, for: fields).token(of: fields[number])
+    else { return nil }
+    return [UInt8(ascii: "\"")] + text + [UInt8(ascii: "\"")]
+  }
+
   private static var scalars: String { "string, Boolean, or number with an exponent below 10^9" }
+  private static var dates: String {
+    #"time of RFC 3339, such as "2030-01-31T12:00:00Z" or "2030-01-31T13:00:00.25+01:00""#
+  }
 
   /// The entries whose first fields have these values, and whose next field is within two bounds.
   /// All values are JSON, and those of `fixed` have commas between them.
+  ///
+  /// - Parameter skipsMissing: Whether the caller wants only the values that have all fields.
   package func entries(
-    equalTo fixed: [UInt8], from lower: [UInt8]?, before upper: [UInt8]?
+    equalTo fixed: [UInt8], from lower: [UInt8]?, before upper: [UInt8]?, skipsMissing: Bool = false
   ) throws(ClusterError) -> IndexRange {
     func invalid(_ json: [UInt8]) -> ClusterError {
       Refusals.invalidArgument(
@@ -60,6 +117,11 @@ extension IndexDefinition {
       }
       var bytes = start
       guard bytes.append(token, as: field.kind) else { throw invalid(json) }
+      guard field.kind != .date || bytes[start.count] == 0x30 else {
+        throw Refusals.invalidArgument(
+          "\(field.name.escaped) cannot be compared with \(json.escaped.cut(to: ByteCount(64))); "
+            + "write a \(Self.dates)")
+      }
       return bytes
     }
     func bound(_ json: [UInt8]) throws(ClusterError) -> [UInt8] {
@@ -76,12 +138,49 @@ extension IndexDefinition {
     var range = MetadataRange(under: MetadataKey(database: .cluster, bytes: start))
     if let lower { range = range.from(try bound(lower)) }
     if let upper { range = range.before(try bound(upper)) }
+    // To list by an optional first field is to ask for the values that have it.
+    let isNextMeant = lower != nil || upper != nil || tokens.isEmpty
+    if !skipsMissing, let field = next.dropFirst(isNextMeant ? 1 : 0).first(where: \.isOptional) {
+      throw Refusals.invalidArgument(
+        "the \(words) leaves out the values without \(field.name.escaped); bound that field, use "
+          + "an index without it, or accept that with skippingMissingFields(), --skip-missing or "
+          + "skipMissing=true")
+    }
     return IndexRange(range, of: self)
   }
 
   /// The bytes of a row's entry: its fields, and its key without the prefix.
   package func position(of row: MetadataEntry) -> [UInt8]? {
     (try? fieldBytes(of: row.value)).map { $0 + row.key.dropFirst(prefix.bytes.count) }
+  }
+}
+
+/// The fields of one value for all its indexes, so that it is scanned once.
+struct ScannedValue {
+  private let fields: [IndexDefinition.Field]
+  private let tokens: Result<[FieldScanner.Token], FieldScanner.Stop>
+
+  init(_ json: [UInt8], for fields: [IndexDefinition.Field]) {
+    self.fields = fields
+    tokens = Result { () throws(FieldScanner.Stop) in try FieldScanner.tokens(of: fields, in: json)
+    }
+  }
+
+  init(_ json: [UInt8], for indexes: [IndexRecord]) {
+    let isOne = indexes.count == 1
+    self.init(
+      json, for: isOne ? indexes[0].definition.fields : indexes.flatMap(\.definition.fields))
+  }
+
+  fileprivate func token(
+    of field: IndexDefinition.Field
+  ) throws(IndexDefinition.Flaw) -> FieldScanner.Token {
+    switch tokens {
+    case .success(let tokens):
+      return fields.firstIndex { $0.name == field.name }.map { tokens[$0] } ?? .null
+    case .failure(let stop):
+      throw IndexDefinition.Flaw(words: "it is no JSON object", offset: stop.offset)
+    }
   }
 }
 

@@ -15,28 +15,45 @@ struct FieldScanner {
     case container
   }
 
+  /// The value is no JSON object.
+  struct Stop: Error {
+    /// Of the first byte that could not be read.
+    let offset: Int
+  }
+
   private static var deepest: Int { 512 }
 
   private let json: [UInt8]
   private var place = 0
+  /// Whether the last string that was read has an escape.
+  private var hasEscape = false
 
-  /// The value of each name; `null` for one that is missing. Nil unless it is one JSON object.
-  static func tokens(of fields: [IndexDefinition.Field], in json: [UInt8]) -> [Token]? {
+  /// The value of each field; `null` for one that is missing. Several fields may have one name.
+  static func tokens(of fields: [IndexDefinition.Field], in json: [UInt8]) throws(Stop) -> [Token] {
     var scanner = Self(json: json)
+    guard let tokens = scanner.object(with: fields) else { throw Stop(offset: scanner.place) }
+    return tokens
+  }
+
+  private mutating func object(with fields: [IndexDefinition.Field]) -> [Token]? {
     var found = [Token?](repeating: nil, count: fields.count)
-    guard scanner.take("{") else { return nil }
-    if !scanner.take("}") {
+    guard take("{") else { return nil }
+    if !take("}") {
       repeat {
-        guard let name = scanner.string(), scanner.take(":") else { return nil }
-        let wanted = fields.indices.first {
-          found[$0] == nil && scanner.has(fields[$0].name, at: name)
+        guard let places = string(), take(":") else { return nil }
+        let name = hasEscape ? unescaped(places)[...] : json[places]
+        func isWanted(_ number: Int) -> Bool {
+          fields[number].name.count == name.count && found[number] == nil
+            && name.elementsEqual(fields[number].name)
         }
-        guard let token = scanner.value(isWanted: wanted != nil) else { return nil }
-        if let wanted { found[wanted] = token }
-      } while scanner.take(",")
-      guard scanner.take("}") else { return nil }
+        let first = fields.indices.first(where: isWanted)
+        guard let token = value(isWanted: first != nil) else { return nil }
+        guard let first else { continue }
+        for number in first..<fields.count where isWanted(number) { found[number] = token }
+      } while take(",")
+      guard take("}") else { return nil }
     }
-    return scanner.next == nil ? found.map { $0 ?? .null } : nil
+    return next == nil ? found.map { $0 ?? .null } : nil
   }
 
   /// Nil unless it is JSON values with commas between them, or empty.
@@ -139,22 +156,20 @@ extension FieldScanner {
   private mutating func string() -> Range<Int>? {
     guard take("\"") else { return nil }
     let start = place
-    while place < json.count, json[place] >= 0x20 {
+    hasEscape = false
+    while true {
+      place =
+        json[place...].firstIndex {
+          $0 < 0x20 || $0 == UInt8(ascii: "\"") || $0 == UInt8(ascii: "\\")
+        }
+        ?? json.count
       if takeHere("\"") { return start..<place - 1 }
-      guard json[place] == UInt8(ascii: "\\") else {
-        place += 1
-        continue
+      guard place < json.count, json[place] >= 0x20, let end = escape(at: place)?.end else {
+        return nil
       }
-      guard let end = escape(at: place)?.end else { return nil }
+      hasEscape = true
       place = end
     }
-    return nil
-  }
-
-  private func has(_ name: [UInt8], at places: Range<Int>) -> Bool {
-    guard places.count >= name.count else { return false }
-    let isEscaped = places.contains { json[$0] == UInt8(ascii: "\\") }
-    return isEscaped ? unescaped(places) == name : json[places].elementsEqual(name)
   }
 
   private func unescaped(_ places: Range<Int>) -> [UInt8] {

@@ -50,9 +50,27 @@ public struct IndexDefinition: Hashable, Sendable {
 
 extension IndexDefinition {
   /// Such as `state,runAt:date,owner:uuid:optional`. Part of refusals, so it never changes.
-  package var fieldList: String {
+  package var fieldList: String { list(\.escaped) }
+
+  /// As `fieldList`, and with the marks in a name escaped, so that `init(prefix:by:)` reads it.
+  package var fieldArgument: String {
+    list { name in
+      String(
+        name.escaped.unicodeScalars.flatMap { scalar in
+          ",.:".unicodeScalars.contains(scalar)
+            ? #"\x"# + [UInt8(ascii: scalar)].hexadecimal : String(scalar)
+        })
+    }
+  }
+
+  /// What names it to `aionctl metadata index`. Part of refusals, so it never changes.
+  package var arguments: String {
+    "\(prefix.bytes.shellArgument) --by=\(shellWord(fieldArgument))" + (isUnique ? " --unique" : "")
+  }
+
+  private func list(_ name: ([UInt8]) -> String) -> String {
     fields.map { field in
-      field.name.escaped + (field.kind == .plain ? "" : ":\(field.kind)")
+      name(field.name) + (field.kind == .plain ? "" : ":\(field.kind)")
         + (field.isOptional ? ":optional" : "")
     }.joined(separator: ",")
   }
@@ -66,7 +84,7 @@ extension IndexDefinition {
     ["prefix": .text(prefix.bytes.escaped), "by": .text(fieldList), "unique": .flag(isUnique)]
   }
 
-  /// - Parameter list: As `fieldList`.
+  /// - Parameter list: As `fieldArgument`.
   package init(prefix: [UInt8], by list: String, isUnique: Bool = false) throws(ClusterError) {
     let fields = try list.split(separator: ",", omittingEmptySubsequences: false).map {
       text throws(ClusterError) in
@@ -74,10 +92,16 @@ extension IndexDefinition {
       let isOptional = words.count > 1 && words.last == "optional"
       if isOptional { words.removeLast() }
       let kind = words.count == 1 ? .plain : [Field.Kind.date, .uuid].first { "\($0)" == words[1] }
+      var shown: String { String(text.prefix(256)).shown }
       guard let kind, words.count <= 2, let name = [UInt8](escaped: String(words[0])) else {
         throw Refusals.invalidArgument(
-          "\"\(String(text).shown)\" is no field of an index; write its name, then :date or :uuid "
-            + "if it is one, then :optional if values may lack it")
+          "\"\(shown)\" is no field of an index; write its name, then :date or :uuid if it is one, "
+            + #"then :optional if values may lack it. Write a colon in a name as \x3a"#)
+      }
+      guard !words[0].contains(".") else {
+        throw Refusals.invalidArgument(
+          "\"\(shown)\" looks like a nested field, and an index takes only top-level ones; copy it "
+            + #"to the top level. If the dot is part of the name, write it as \x2e"#)
       }
       return Field(name: name, kind: kind, isOptional: isOptional)
     }

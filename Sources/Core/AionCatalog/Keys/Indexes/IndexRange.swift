@@ -25,11 +25,25 @@ package struct IndexRange: Hashable, Sendable {
     return entries
   }
 
+  /// The same for a read, whose refusal no session stores. It names an index that may be meant.
+  package func entriesToRead(in state: ClusterSnapshot) throws(ClusterError) -> KeyTree.Elements {
+    do { return try requireEntries(in: state) } catch {
+      let alike = state.indexedPrefixes[index.prefix]?.first {
+        $0.isBuilt && $0.definition.fields.map(\.name) == index.fields.map(\.name)
+      }
+      guard let alike else { throw error }
+      throw .other(
+        sqlState: error.sqlState,
+        message: "there is no \(index.words), but one by \(alike.definition.fieldArgument); name "
+          + "that one, or create the other if the type of a field has changed")
+    }
+  }
+
   /// The first rows, up to a limit and to about 1 MiB. `next` is a position, and not a key.
   package func page(
     of state: ClusterSnapshot, isReversed: Bool, limit: Int
   ) throws(ClusterError) -> MetadataPage {
-    var run = EntryRun(try requireEntries(in: state), isReversed: isReversed)
+    var run = EntryRun(try entriesToRead(in: state), isReversed: isReversed)
     var page = MetadataPage(entries: [], next: nil, index: state.applied)
     page.entries.reserveCapacity(min(run.count, max(limit, 1), 1_000))
     var length = 0
@@ -49,7 +63,7 @@ package struct IndexRange: Hashable, Sendable {
   package func rows(
     of state: ClusterSnapshot, isReversed: Bool
   ) throws(ClusterError) -> some Sequence<([UInt8], MetadataEntry?)> {
-    EntryRun(try requireEntries(in: state), isReversed: isReversed).lazy.map { [index] entry in
+    EntryRun(try entriesToRead(in: state), isReversed: isReversed).lazy.map { [index] entry in
       let key = IndexEntry.key(at: entry.key, value: entry.value, under: index.prefix)
       return (entry.key, state.metadata(key))
     }

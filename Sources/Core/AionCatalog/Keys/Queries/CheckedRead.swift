@@ -126,7 +126,7 @@ package struct CheckedRead: StateQuery {
       for range in ranges { answer.counts.append(try CountQuery(of: range).answer(from: state)) }
     case .rows(let rows, let isReversed, let limit):
       answer.page = try rows.page(of: state, isReversed: isReversed, limit: limit)
-    case .rowCount(let rows): answer.counts = [try rows.requireEntries(in: state).count]
+    case .rowCount(let rows): answer.counts = [try rows.entriesToRead(in: state).count]
     case .database, .table: answer.condition = template?.updated(to: future ?? state)
     }
     return answer

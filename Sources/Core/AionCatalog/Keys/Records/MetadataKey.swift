@@ -77,3 +77,16 @@ extension BTree where Leaf.Key == MetadataKey {
     elements(in: MetadataRange(under: prefix))
   }
 }
+
+extension [UInt8] {
+  /// The key as an argument of a printed command. A leading dash would be read as an option.
+  package var shellArgument: String {
+    shellWord(first == UInt8(ascii: "-") ? #"\x2d"# + Array(dropFirst()).escaped : escaped)
+  }
+
+  /// Whether this prefix ends in a letter or digit. Then it covers more than it seems to: `job` also
+  /// has the keys of `jobs-done/`.
+  package var endsInWord: Bool {
+    String(decoding: self, as: UTF8.self).last.map { $0.isLetter || $0.isNumber } == true
+  }
+}

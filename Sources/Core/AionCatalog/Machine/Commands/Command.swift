@@ -203,6 +203,10 @@ public enum Command: Hashable, Sendable {
   indirect case buildIndex(IndexDefinition)
   /// Removes an index, if it exists.
   indirect case dropIndex(IndexDefinition)
+
+  /// Removes an index unless it is built. `createIndex` sends it after a build has failed. It needs
+  /// feature level 9.
+  indirect case dropUnfinishedIndex(IndexDefinition)
 }
 
 extension Command {
@@ -341,6 +345,8 @@ extension Command {
       try Visitor.visit(ReserveNumbers(name: name, count: count, first: first, time: time), &target)
     case .buildIndex(let index): try Visitor.visit(BuildIndex(definition: index), &target)
     case .dropIndex(let index): try Visitor.visit(DropIndex(definition: index), &target)
+    case .dropUnfinishedIndex(let index):
+      try Visitor.visit(DropUnfinishedIndex(definition: index), &target)
     }
   }
 
@@ -364,6 +370,6 @@ extension Command {
     DeleteMetadataPrefix.decoder, OpenRandomSession.decoder, SetMetadataRoom.decoder,
     ClaimKey.decoder, DropHidingKeys.decoder, PutExpiring.decoder, RenewMetadata.decoder,
     ExpireMetadata.decoder, Addition.decoder, DeleteMetadataRange.decoder, ReserveNumbers.decoder,
-    BuildIndex.decoder, DropIndex.decoder,
+    BuildIndex.decoder, DropIndex.decoder, DropUnfinishedIndex.decoder,
   ]
 }

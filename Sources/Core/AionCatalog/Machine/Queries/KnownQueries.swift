@@ -21,6 +21,8 @@ package enum KnownQueries {
     CountQuery.self,
     SequenceQuery.self,
     IndexesQuery.self,
+    IndexCheck.self,
+    IndexUsageQuery.self,
   ]
 
   /// The queries that `aionctl` and SQL show.

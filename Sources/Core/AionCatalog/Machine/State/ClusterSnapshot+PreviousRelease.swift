@@ -17,11 +17,23 @@ extension ClusterSnapshot {
 }
 
 extension Change {
-  /// The change in a form that a client of this level can apply, if there is one. Nil if the client
-  /// need not get it at all.
-  package func readable(at level: FeatureLevel) -> Change? {
-    guard batch.levels.known > level, case .failure = outcome else { return self }
-    return plainRefusal
+  /// The change in a form that a client of this level can apply, if there is one.
+  package func readable(at level: FeatureLevel) -> Change {
+    guard level < .newest else { return self }
+    switch outcome {
+    case .failure(let refusal):
+      // Its copy checks indexes by the rules of level 8, and might apply the batch.
+      let isOfIndexes = Refusals.notIndexable ~= refusal || refusal.isOfTooManyRows
+      return isOfIndexes || batch.levels.known > level ? plainRefusal : self
+    case .success(var applied):
+      guard batch.commands.count == 1, case .dropUnfinishedIndex(let index) = batch.commands[0]
+      else { return self }
+      var change = self
+      change.batch.commands = applied.hasChanges ? [.dropIndex(index)] : []
+      if !applied.hasChanges { applied.outcomes = [] }
+      change.outcome = .success(applied)
+      return change
+    }
   }
 
   /// Only the session has changed. Any batch that is refused does the same to it.
@@ -39,7 +51,7 @@ extension Change {
   package func canBeFollowed(knowing level: FeatureLevel) -> Bool {
     guard batch.levels.known > level else { return true }
     // A repetition that has a stamp shows the outcomes of its first batch, and not what that did.
-    return !wasSkippedForKey && readable(at: level)?.batch.levels.known ?? level <= level
+    return !wasSkippedForKey && readable(at: level).batch.levels.known <= level
   }
 
   private var wasSkippedForKey: Bool {

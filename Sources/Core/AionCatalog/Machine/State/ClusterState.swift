@@ -161,7 +161,9 @@ package struct ClusterState: Sendable {
     let before = snapshot
     do throws(ClusterError) {
       let outcomes = try commands.map { command throws(ClusterError) in
-        try command.accept(Applying.self, &self)
+        let outcome = try command.accept(Applying.self, &self)
+        if snapshot.featureLevel >= .guardsIndexes { try checkIndexChanges() }
+        return outcome
       }
       try checkIndexes(since: before.metadataLength)
       let lost =

@@ -50,7 +50,7 @@ package struct CatalogCommands {
       return keys.batch(at: now, level: level, &generator)
     }
     if level >= .keepsIndexes, generator.below(8) == 0 {
-      return IndexCommands().batch(at: now, &generator)
+      return IndexCommands().batch(at: now, level: level, &generator)
     }
     if level >= .checksRanges, generator.below(10) == 0 {
       return tables.transaction(&generator)

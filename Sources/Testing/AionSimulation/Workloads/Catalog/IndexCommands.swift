@@ -11,8 +11,11 @@ struct IndexCommands {
     IndexDefinition(prefix: prefix, fields: [.init(name: [0x62], isOptional: true)]),
   ]
 
-  func batch(at now: WallTime, _ generator: inout SplitMix64) -> CommandBatch {
-    CommandBatch((0..<generator.number(in: 1...3)).map { _ in command(at: now, &generator) })
+  func batch(at now: WallTime, level: FeatureLevel, _ generator: inout SplitMix64) -> CommandBatch {
+    if level >= .guardsIndexes, generator.below(20) == 0 {
+      return CommandBatch(.dropUnfinishedIndex(generator.one(of: Self.indexes)))
+    }
+    return CommandBatch((0..<generator.number(in: 1...3)).map { _ in command(at: now, &generator) })
   }
 
   private func command(at now: WallTime, _ generator: inout SplitMix64) -> Command {
