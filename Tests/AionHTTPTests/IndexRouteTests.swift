@@ -56,6 +56,41 @@ struct IndexRouteTests {
     }
   }
 
+  @Test("One request builds an index to its end, also with an idempotency key")
+  func wholeBuild() async throws {
+    try await withNewestWebGroup { servers, web in
+      for first in [0, 2_000] {
+        let puts: [Command] = (first..<first + 2_000).map {
+          .putMetadata(Array("j/\($0)".utf8), value: Array(#"{"n":\#($0)}"#.utf8))
+        }
+        _ = try await servers[0].client.propose(CommandBatch(puts))
+      }
+      let index = "{'prefix':'j/','by':'n','unique':true}"
+      for _ in 0..<2 { try await web.with("idempotency-key", "k").ok("POST /v1/indexes", index) }
+      let listed = try await web.ok("GET /v1/indexes").raw.text
+      #expect(listed.contains(#""isBuilt":true,"rows":4000"#), "\(listed)")
+      #expect(
+        try await web("PUT /v1/metadata/j/x", #"{'text':'{\"n\":0}'}"#)["sqlState"] == "ZA147")
+    }
+  }
+
+  @Test("A request that would leave a useless or unfinished index is rejected")
+  func wrongIndexes() async throws {
+    try await withJobs { web in
+      for (body, code) in [
+        ("'prefix':'j/','by':'absent'", "ZA148"), ("'prefix':'j/','by':'a.b:optional'", "ZA003"),
+        ("'prefix':'k','by':'n'", "ZA003"),
+      ] {
+        #expect(try await web("POST /v1/indexes", "{\(body)}")["sqlState"] == code, "\(body)")
+      }
+      let two = "{'kind':'buildIndex','prefix':'k/','by':'n'},{'kind':'deleteMetadata','key':'a'}"
+      #expect(try await web("POST /v1/batch", "{'commands':[\(two)]}").status == 400)
+      #expect(try await web(rows + "&after=j/a").status == 400)
+      #expect(try await web.ok("GET /v1/indexes").raw.text.ranges(of: "isBuilt").count == 1)
+      try await web.ok("POST /v1/indexes", "{'prefix':'k','by':'n','startingWith':true}")
+    }
+  }
+
   @Test("A writer that knows nothing of the index is checked")
   func refusals() async throws {
     try await withJobs { web in

@@ -7,18 +7,6 @@ struct Person: Codable { var name: String, city: String, age: Int, email: String
 let people = Keyspace<Person>("person/").keyed(by: Int.self)
 let byCity = people.index(Field("city", \.city), Field("age", \.age))
 
-let byEmail = people.uniqueIndex(Field("email", \.email))
-
-func register(_ person: Person, as id: Int, on store: some CommandProposer) async throws -> Bool {
-  do {
-    try await store.put(person, at: id, in: people)
-    return true
-  } catch {
-    guard case Refusals.duplicate = error else { throw error }
-    return false
-  }
-}
-
 @Suite("The examples of indexes and migrations", .timeLimit(.minutes(5)))
 struct IndexExamples {
   @Test("People are found by city and age, and can move")
@@ -48,10 +36,22 @@ struct IndexExamples {
   @Test("An address is registered once")
   func unique() async throws {
     let store = InMemoryControlPlane()
+    let byEmail = people.uniqueIndex(Field("email", \.email))
+
     try await store.createIndex(byEmail)
+
+    func register(_ person: Person, as id: Int) async throws -> Bool {
+      do {
+        try await store.put(person, at: id, in: people)
+        return true
+      } catch {
+        guard case Refusals.duplicate(in: byEmail) = error else { throw error }
+        return false
+      }
+    }
     for (id, email) in ["a@example.com", nil, nil, "a@example.com"].enumerated() {
       let person = Person(name: "", city: "", age: 0, email: email)
-      #expect(try await register(person, as: id, on: store) == (id < 3))
+      #expect(try await register(person, as: id) == (id < 3))
     }
   }
 

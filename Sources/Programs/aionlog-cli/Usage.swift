@@ -1,11 +1,12 @@
 import AionInspection
+import AionOutput
 import AionText
 import ArgumentParser
 
 struct Usage: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "usage",
-    abstract: "Show which prefixes take the room for metadata.",
+    abstract: "Show which prefixes and indexes take the quota.",
     discussion: """
       It groups the keys up to their next slash or colon, or else dash, dot or underscore. Name a \
       prefix to look into it. A key counts with its value and 128 bytes, as it does for the limit.
@@ -29,6 +30,7 @@ struct Usage: ParsableCommand {
       var output = Output()
       output.line(format.isJSON ? usage.fields.description : usage.words)
       output.flush()
+      for warning in usage.warnings { StandardError.print("aionlog: warning: \(warning)") }
       return report([state.missingEnd])
     }
   }

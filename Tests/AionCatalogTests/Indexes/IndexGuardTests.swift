@@ -34,7 +34,8 @@ struct IndexGuardTests {
     #expect(
       early.message
         == #"metadata "i/x" does not fit the index of "i/" by a,at:date, because its field at is "#
-        + #"no time of RFC 3339, such as "2030-01-31T12:00:00Z" or "2030-01-31T13:00:00.25+01:00"; "#
+        + #"no time of RFC 3339, such as "2030-01-31T12:00:00Z" or "#
+        + #""2030-01-31T13:00:00.25+01:00"; "#
         + "change the value, or drop the index: give dropIndex the declaration with these very "
         + "fields, or run aionctl metadata index drop i/ --by=a,at:date")
   }
@@ -79,7 +80,9 @@ struct IndexGuardTests {
 
   @Test("An oversized batch ends at its limit from level 9 on, and at its end before")
   mutating func oversized() throws {
-    for list in ["a", "b", "a,b", "b,a", "a:optional", "b:optional", "a,b:optional", "b,a:optional"] {
+    for list in [
+      "a", "b", "a,b", "b,a", "a:optional", "b:optional", "a,b:optional", "b,a:optional",
+    ] {
       try machine.apply(.buildIndex(IndexDefinition("j/", by: list)))
     }
     let batch = CommandBatch((0..<8_200).map { .put("j/\($0)", #"{"a":1,"b":2}"#) })
@@ -123,7 +126,7 @@ struct IndexGuardTests {
     let session = try #require(machine.snapshot.sessions().first).id
     var cache = ClusterState(try machine.snapshot.fetched(at: .oldestCaller))
     let commands = [.dropUnfinishedIndex(index), .dropUnfinishedIndex(other), put("x", at: "1")]
-    for (number, command) in zip(1 as UInt64..., commands) {
+    for (number, command) in zip(UInt64(1)..., commands) {
       let sequence = SequenceNumber(number)
       let stamp = SessionStamp(session: session, sequence: sequence, answeredBelow: sequence)
       let (batch, at) = (CommandBatch([command], stamp: stamp), machine.snapshot.applied.next)
@@ -161,7 +164,9 @@ struct IndexGuardTests {
     let index = IndexDefinition(prefix: [1], fields: names.map { .init(name: $0, kind: .uuid) })
     #expect(try IndexDefinition(prefix: [1], by: index.fieldArgument) == index)
     for list in ["address.mail", String(repeating: "x:", count: 100_000)] {
-      let refusal = #expect(throws: ClusterError.self) { try IndexDefinition(prefix: [1], by: list) }
+      let refusal = #expect(throws: ClusterError.self) {
+        try IndexDefinition(prefix: [1], by: list)
+      }
       #expect(refusal?.message.utf8.count ?? .max < 600)
     }
   }

@@ -7,6 +7,7 @@ package import AionText
 package struct PrefixUsage {
   private let state: ClusterSnapshot
   private let shares: PrefixShares
+  private let indexes: [IndexUsage]
 
   /// - Parameter database: Nil for the cluster and all databases.
   package init(
@@ -14,7 +15,10 @@ package struct PrefixUsage {
   ) {
     self.state = state
     shares = PrefixShares(of: state, under: prefix, in: database, limit: limit)
+    indexes = database?.isCluster == false ? [] : IndexUsageQuery(under: prefix).answer(from: state)
   }
+
+  package var warnings: [String] { indexes.compactMap(\.warning) }
 
   private var others: PrefixShares.Share { shares.others }
 
@@ -22,9 +26,12 @@ package struct PrefixUsage {
     var table = TextTable([
       ("SIZE", .right), ("KEYS", .right), ("DATABASE", .left), ("PREFIX", .left),
     ])
-    for (key, share) in shares.largest {
-      let database = state.database(key.database)?.name ?? "-"
-      table.add(["\(share.size)", grouped(share.keys), database, key.bytes.escaped])
+    let ofKeys = shares.largest.map { key, share in
+      (share.size, share.keys, state.database(key.database)?.name ?? "-", key.bytes.escaped)
+    }
+    let ofIndexes = indexes.map { (ByteCount($0.bytes), $0.rows, "-", "(\($0.index.words))") }
+    for (size, count, database, name) in (ofKeys + ofIndexes).sorted(by: { $0.0 > $1.0 }) {
+      table.add(["\(size)", grouped(count), database, name])
     }
     if others.keys > 0 { table.add(["\(others.size)", grouped(others.keys), "", "(all others)"]) }
     return table.text()
@@ -38,11 +45,20 @@ package struct PrefixUsage {
         "keys": .number(Int64(share.keys)), "bytes": .number(Int64(share.size.bytes)),
       ])
     }
+    let ofIndexes = indexes.map { usage in
+      let index = usage.index.definition
+      return JSONValue(fields: [
+        "prefix": .text(index.prefix.bytes.escaped), "by": .text(index.fieldArgument),
+        "unique": .flag(index.isUnique), "rows": .number(Int64(usage.rows)),
+        "bytes": .number(Int64(usage.bytes)),
+      ])
+    }
     return JSONValue(fields: [
       "index": .unsigned(state.applied.rawValue),
       "bytes": .number(Int64(state.metadataLength.bytes)),
       "keptBytes": .number(Int64(state.keptKeysLength.bytes)),
       "limit": .number(Int64(state.metadataRoom.bytes)), "prefixes": .list(prefixes),
+      "indexes": .list(ofIndexes),
       "otherKeys": .number(Int64(others.keys)), "otherBytes": .number(Int64(others.size.bytes)),
     ])
   }

@@ -10,12 +10,23 @@ extension AtomicEdit {
   ) async throws(ClusterError) -> [Element] {
     var listing = listing
     while let query = listing.next {
-      let listed = try await readRows(query, by: index) {
-        draft, answer, listed throws(ClusterError) in
-        try draft.note(answer, rows: listed, of: index, readAs: type)
-        return listed
+      // Each key that the transaction has written may hide one stored row, but few usually do.
+      let written = try step { $0.writes.count(under: index.prefix) }
+      for hidden in [min(written, OwnWrites.fewHidden), written] {
+        let listed = try await readRows(query, by: index, hidden: hidden) {
+          draft, answer, listed throws(ClusterError) -> OwnWrites.Listed? in
+          guard hidden == written || listed.entries.count >= query.limit || answer.page.next == nil
+          else {
+            try draft.noteWithoutChecking(answer)
+            return nil
+          }
+          try draft.note(answer, rows: listed, of: index, readAs: type)
+          return listed
+        }
+        guard let listed else { continue }
+        try listing.add(listed.entries, of: listed.extent)
+        break
       }
-      try listing.add(listed.entries, of: listed.extent)
     }
     return listing.elements
   }
@@ -38,20 +49,21 @@ extension AtomicEdit {
 
   /// Reads the first page of a query.
   ///
-  /// - Parameter note: Gets the rows as the transaction's own writes change them.
+  /// - Parameters:
+  ///   - hidden: How many further rows to fetch, for those that the transaction has changed.
+  ///   - note: Gets the rows as the transaction's own writes change them.
   nonisolated(nonsending) func readRows<Found: Sendable>(
-    _ query: RangeQuery, by index: IndexDefinition,
+    _ query: RangeQuery, by index: IndexDefinition, hidden: Int,
     noting note: (inout TransactionDraft, CheckedRead.Answer, OwnWrites.Listed) throws(ClusterError)
       -> Found
   ) async throws(ClusterError) -> Found {
-    // Each key that the transaction has written may hide one stored row.
-    let hidden = try step { $0.writes.count(under: index.prefix) }
     let limit = min(query.limit, .max - hidden) + hidden
     return try await read(
       .rows(IndexRange(query.range, of: index), isReversed: query.isReversed, limit: limit)
     ) {
       draft, answer throws(ClusterError) in
-      try note(&draft, answer, draft.writes.overlaying(answer.page, of: query, by: index))
+      let listed = try draft.writes.overlaying(answer.page, of: query, by: index)
+      return try note(&draft, answer, listed)
     }
   }
 }
@@ -85,16 +97,17 @@ extension TransactionDraft {
 
 extension OwnWrites {
   /// A page of stored rows as these writes change it, up to the limit of the query.
-  fileprivate func overlaying(
+  fileprivate mutating func overlaying(
     _ page: MetadataPage, of query: RangeQuery, by index: IndexDefinition
   ) throws(ClusterError) -> Listed {
     let extent = query.extent(through: page.next)
     var rows = page.entries
     if !isUntouched(under: index.prefix) {
-      guard let puts = puts(under: index.prefix) else {
+      guard let own = self.rows(of: index)?.elements(in: extent) else {
         throw Refusals.invalidArgument(
           "a transaction reads an index only before it deletes a range of its keys")
       }
+      let puts = (query.isReversed ? own.suffix(query.limit) : own.prefix(query.limit)).map(\.value)
       let placed = (rows.filter { !names(MetadataKey(of: $0)) } + puts).compactMap { row in
         index.position(of: row).map { (row: row, at: MetadataKey(database: .cluster, bytes: $0)) }
       }

@@ -1,5 +1,6 @@
 public import AionModel
 public import AionPlane
+import AionText
 
 extension KeyReader {
   /// The rows of an index whose next field is at least `from` and below `before`, in its order.
@@ -12,25 +13,72 @@ extension KeyReader {
   ///
   /// - Parameter after: The last row of the page before, also if the listing is reversed.
   /// - Throws: `Refusals.indexNotBuilt`, `Refusals.invalidValue`; `Refusals.invalidArgument` in a
-  ///   transaction that has deleted a range of the keyspace.
+  ///   transaction that has deleted a range of the keyspace, and as `skippingMissingFields` says.
   nonisolated(nonsending) public func list<Space, Next, Later>(
     _ index: FieldIndex<Space, Next, Later>, from: Next? = nil, before: Next? = nil,
     after: IndexRow<Space.Key, Space.Value>? = nil, reversed: Bool = false, limit: Int = .max
   ) async throws(ClusterError) -> [IndexRow<Space.Key, Space.Value>] {
-    var rows = try index.range(from: from, before: before)
-    if let after {
-      guard let last = rows.index.position(of: after.stored) else {
-        throw Refusals.invalidArgument("after is no row of the \(rows.index.words)")
+    let last = try after.map { row throws(ClusterError) in
+      let definition = try index.definition()
+      guard let position = definition.position(of: row.stored) else {
+        throw Refusals.invalidArgument("after is no row of the \(definition.words)")
       }
-      rows.positions = reversed ? rows.positions.before(last) : rows.positions.after(last)
+      return position
     }
-    let query = RangeQuery(
-      rows.positions, isReversed: reversed, limit: try index.keyspace.checked(limit))
-    let listing = RangeListing<IndexRow<Space.Key, Space.Value>>(of: query) {
-      [keyspace = index.keyspace] run, rows, _ throws(ClusterError) in
-      while let stored = run.next() { if let row = try keyspace.row(stored) { rows.append(row) } }
+    return try await rows(of: index, from, before, after: last, reversed: reversed, limit: limit)
+  }
+
+  /// The same, behind the `position` of a row, such as one that a web service has put into a link.
+  nonisolated(nonsending) public func list<Space, Next, Later>(
+    _ index: FieldIndex<Space, Next, Later>, from: Next? = nil, before: Next? = nil,
+    afterPosition position: String?, reversed: Bool = false, limit: Int = .max
+  ) async throws(ClusterError) -> [IndexRow<Space.Key, Space.Value>] {
+    let last = try position.map { text throws(ClusterError) in
+      guard let bytes = [UInt8](hexadecimal: text.utf8), !bytes.isEmpty,
+        bytes.count <= Limits.metadataKeyLength.bytes
+      else { throw Refusals.invalidArgument("afterPosition is not the position of a row") }
+      return bytes
     }
-    return try await source.collect(listing, by: rows.index, readAs: Space.Value.self)
+    return try await rows(of: index, from, before, after: last, reversed: reversed, limit: limit)
+  }
+
+  nonisolated(nonsending) private func rows<Space, Next, Later>(
+    of index: FieldIndex<Space, Next, Later>, _ from: Next?, _ before: Next?, after last: [UInt8]?,
+    reversed: Bool, limit: Int
+  ) async throws(ClusterError) -> [IndexRow<Space.Key, Space.Value>] {
+    typealias Row = IndexRow<Space.Key, Space.Value>
+    let limit = try index.keyspace.checked(limit)
+    return try await reading(index, from, before) { ranges, source throws(ClusterError) in
+      var found: [Row] = []
+      for rows in reversed ? ranges.reversed() : ranges {
+        let positions = reversed ? rows.positions.before(last) : rows.positions.after(last)
+        let query = RangeQuery(positions, isReversed: reversed, limit: limit - found.count)
+        let listing = RangeListing<Row>(of: query) {
+          [keyspace = index.keyspace] run, listed, _ throws(ClusterError) in
+          while let stored = run.next() {
+            if let row = try keyspace.row(stored, of: rows.index) { listed.append(row) }
+          }
+        }
+        found += try await source.collect(listing, by: rows.index, readAs: Space.Value.self)
+      }
+      return found
+    }
+  }
+
+  /// Lets a read that takes several requests see one state.
+  nonisolated(nonsending) private func reading<Space, Next, Later, Answer>(
+    _ index: FieldIndex<Space, Next, Later>, _ from: Next?, _ before: Next?,
+    _ read:
+      nonisolated(nonsending) ([IndexRange], any KeySource) async throws(ClusterError) -> Answer
+  ) async throws(ClusterError) -> Answer {
+    guard index.readsForRanges(isBounded: from != nil || before != nil),
+      case .plane(let plane) = _keys.way
+    else { return try await read(index.ranges(from: from, before: before, in: source), source) }
+    return try await onlyRefusing {
+      try await plane.atomically {
+        try await read(index.ranges(from: from, before: before, in: $0), $0)
+      }
+    }
   }
 
   /// The number of those rows. It reads none of them.
@@ -40,7 +88,11 @@ extension KeyReader {
   nonisolated(nonsending) public func count<Space, Next, Later>(
     _ index: FieldIndex<Space, Next, Later>, from: Next? = nil, before: Next? = nil
   ) async throws(ClusterError) -> Int {
-    try await source.count(of: index.range(from: from, before: before))
+    try await reading(index, from, before) { ranges, source throws(ClusterError) in
+      var count = 0
+      for rows in ranges { count += try await source.count(of: rows) }
+      return count
+    }
   }
 }
 
@@ -50,41 +102,27 @@ extension AtomicEdit {
   nonisolated(nonsending) public func pick<Space, Next, Later>(
     from index: FieldIndex<Space, Next, Later>, before: Next? = nil
   ) async throws(ClusterError) -> IndexRow<Space.Key, Space.Value>? {
-    let rows = try index.range(from: nil, before: before)
-    let prefix = rows.index.prefix
-    let search = Picks.Search(in: MetadataRange(under: prefix), under: prefix, on: source.identity)
-    var query = RangeQuery(rows.positions, limit: search.limit)
-    while !query.range.isEmpty {
-      let picked = try await readRows(query, by: rows.index) {
-        [query] draft, answer, listed throws(ClusterError) in
-        guard listed.entries.isEmpty, listed.extent == query.range else {
-          try draft.noteWithoutChecking(answer)
-          return try draft.pick(
-            by: search, among: listed, in: query.range, readAs: Space.Value.self)
-        }
-        try draft.note(answer, rows: listed, of: rows.index, readAs: nil)
-        return .empty
-      }
-      switch picked {
-      case .entry(let stored):
-        if let row = try index.keyspace.row(stored) { return row }
-        query.range = query.range.after(rows.index.position(of: stored))
-      case .empty where query.range == rows.positions: return nil
-      case .empty: query.range = query.range.emptied
-      case .none(let end): query.range = end.map(query.range.from) ?? query.range.emptied
-      }
+    var isEmpty = true
+    for rows in try await index.ranges(from: nil, before: before, in: self) {
+      let picked = try await pick(
+        in: rows.positions, under: rows.index.prefix, by: rows.index, readAs: Space.Value.self
+      ) { stored throws(ClusterError) in try index.keyspace.row(stored, of: rows.index) }
+      if let row = picked.found { return row }
+      isEmpty = isEmpty && picked.isEmpty
     }
-    return try await list(index, before: before, limit: 1).first
+    return isEmpty ? nil : try await list(index, before: before, limit: 1).first
   }
 }
 
 extension KeyspaceProtocol {
   /// Nil if it is skipped.
   @inline(__always)
-  fileprivate func row(_ stored: MetadataEntry) throws(ClusterError) -> IndexRow<Key, Value>? {
+  fileprivate func row(
+    _ stored: MetadataEntry, of index: IndexDefinition
+  ) throws(ClusterError) -> IndexRow<Key, Value>? {
     guard let key = try key(stored: stored.key), let value = try value(stored.value, at: stored.key)
     else { return nil }
-    return IndexRow(key: key, value: value, stored: stored)
+    return IndexRow(key: key, value: value, stored: stored, index: index)
   }
 }
 
@@ -95,5 +133,10 @@ extension CommandProposer {
   ) async throws(ClusterError) -> [MetadataEntry] {
     let query = RangeQuery(rows.positions, isReversed: isReversed, limit: limit)
     return try await source.collect(RangeListing(of: query), by: rows.index, readAs: nil)
+  }
+
+  package func countOfRows(in index: IndexDefinition) async throws(ClusterError) -> Int {
+    try await source.count(
+      of: index.entries(equalTo: [], from: nil, before: nil, skipsMissing: true))
   }
 }

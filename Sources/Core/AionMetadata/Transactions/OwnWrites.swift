@@ -12,13 +12,26 @@ package struct OwnWrites {
   private var values = OrderedTree<MetadataKey, [UInt8]?>()
   /// The ranges that the transaction has deleted.
   private var deleted = DisjointRanges()
+  /// The rows that the puts have in each index which was read after a write, by their positions.
+  private var rows: [(index: IndexDefinition, puts: OrderedTree<MetadataKey, MetadataEntry>)] = []
+  var pickStarts = PickStarts()
+
+  /// So many further entries does a read fetch at first, for those that these writes hide.
+  static var fewHidden: Int { 16 }
 
   package init() {}
 
   /// - Returns: Whether the transaction has written this very key before.
   @discardableResult
   package mutating func set(_ key: MetadataKey, to value: [UInt8]?) -> Bool {
-    values.updateValue(value, forKey: key) != nil
+    let earlier = values.updateValue(value, forKey: key)
+    for place in rows.indices where key.starts(with: rows[place].index.prefix) {
+      let index = rows[place].index
+      if let old = index.row(of: earlier ?? nil, at: key) { rows[place].puts[old.position] = nil }
+      if let new = index.row(of: value, at: key) { rows[place].puts[new.position] = new.entry }
+    }
+    if let value { pickStarts.notePut(of: value, at: key) }
+    return earlier != nil
   }
 
   mutating func deleteAll(in range: MetadataRange) {
@@ -65,6 +78,13 @@ extension OwnWrites {
     return wider
   }
 
+  /// The same in constant time, for a caller that goes on if the page has too few entries.
+  func wideningSlightly(_ query: RangeQuery) -> RangeQuery {
+    var wider = query
+    wider.limit += min(values.elements(in: query.range).count, Self.fewHidden)
+    return wider
+  }
+
   /// A page of stored entries as these writes change it, up to the limit of the query.
   func overlaying(_ page: MetadataPage, of query: RangeQuery) -> Listed {
     let extent = query.extent(through: page.next)
@@ -102,10 +122,27 @@ extension OwnWrites {
   /// The keys that were put or deleted one by one.
   func count(under prefix: MetadataKey) -> Int { values.elements(under: prefix).count }
 
-  /// Nil if a range of these keys was deleted.
-  func puts(under prefix: MetadataKey) -> [MetadataEntry]? {
-    let range = MetadataRange(under: prefix)
-    return deleted.overlapping(range).isEmpty ? firstPuts(in: range, of: RangeQuery(range)) : nil
+  /// The rows of the puts, by their positions. Nil if a range of the keys was deleted.
+  mutating func rows(of index: IndexDefinition) -> OrderedTree<MetadataKey, MetadataEntry>? {
+    guard deleted.overlapping(MetadataRange(under: index.prefix)).isEmpty else { return nil }
+    if let known = rows.first(where: { $0.index == index }) { return known.puts }
+    var puts = OrderedTree<MetadataKey, MetadataEntry>()
+    for (key, value) in values.elements(under: index.prefix) {
+      if let row = index.row(of: value, at: key) { puts[row.position] = row.entry }
+    }
+    rows.append((index, puts))
+    return puts
+  }
+}
+
+extension IndexDefinition {
+  /// The row of a put that is not committed yet; nil if the value has none.
+  func row(
+    of value: [UInt8]?, at key: MetadataKey
+  ) -> (position: MetadataKey, entry: MetadataEntry)? {
+    guard let value else { return nil }
+    let entry = MetadataEntry(database: key.database, key: key.bytes, value: value, index: .zero)
+    return position(of: entry).map { (MetadataKey(database: .cluster, bytes: $0), entry) }
   }
 }
 

@@ -52,7 +52,7 @@ final class Transaction {
       let outcome = await outcome(of: body, in: attempt)
       let (draft, ofEdit) = await attempt.finish()
       if faults.take()?.repeatsClosure(writing: draft.batch) == true {
-        Picks.release(draft.picks, afterConflict: false)
+        Picks.release(draft.picks)
         continue
       }
       let hasReturned = if case .success = outcome { true } else { false }
@@ -60,7 +60,7 @@ final class Transaction {
       let failure: ClusterError? =
         if let ofEdit { ofEdit } else { await conclude(draft, commits: hasReturned) }
       let isConflict = failure.map { Refusals.conditionFailed ~= $0 } == true
-      Picks.release(draft.picks, afterConflict: isConflict)
+      Picks.release(draft.picks, lost: failure.flatMap(draft.pickedKey))
       guard let failure else { return try outcome.get() }
       guard isConflict else {
         // In an outage, release all transactions that wait behind this one. Otherwise each would

@@ -26,9 +26,10 @@ struct TransactionDraft {
   /// At least the length of the encoded batch.
   private(set) var length = Self.reserve
 
-  private(set) var writes = OwnWrites()
+  var writes = OwnWrites()
   var readValues = ReadValues()
   var picks: [Picks.Pick] = []
+  var pickedKeys: Set<MetadataKey> = []
   /// A nil value stands for a key without one.
   private var fetched = OrderedTree<MetadataKey, [UInt8]?>()
   /// The additions to keys whose values are not known. A read of such a key turns them into a
@@ -330,9 +331,8 @@ extension TransactionDraft {
   /// Claims on all that the attempt has read. The next attempt holds them while its closure runs.
   /// It will pick other keys, so it need not wait for the picked ones.
   var readClaims: Turn.Claims {
-    let picked = Set(picks.map(\.key))
-    return Turn.Claims(
-      keys: fetched.elements.map(\.key).filter { !picked.contains($0) }, ranges: readRanges,
+    Turn.Claims(
+      keys: fetched.elements.map(\.key).filter { !pickedKeys.contains($0) }, ranges: readRanges,
       hasCatalog: !reads.steps.isEmpty, writes: writes)
   }
 

@@ -69,6 +69,8 @@ final class TransactionSource: @unchecked Sendable {
   private var ticket: PinTickets.Ticket?
   /// Whether this attempt has found that its member does not have the pinned state.
   private var hasLostPin = false
+  /// The state that has answered the last read with a pin.
+  private var pinnedIndex: LogIndex?
   /// The earlier writes that could not be settled, and why.
   private var unsettled: (footprint: WriteFootprint, reason: ClusterError)?
 
@@ -130,7 +132,7 @@ final class TransactionSource: @unchecked Sendable {
 
   /// - Parameter isPinned: Whether the member should answer from the state of the earlier reads.
   ///   Pass false once the attempt has written: it must commit in the present state anyway, and
-  ///   learns of a conflict sooner if it reads that state.
+  ///   learns of a conflict sooner if it reads that state. After many reads it is pinned anyway.
   nonisolated(nonsending) func answer(
     to read: CheckedRead, isPinned: Bool = false
   ) async throws(ClusterError) -> CheckedRead.Answer {
@@ -139,11 +141,13 @@ final class TransactionSource: @unchecked Sendable {
       return try answer(to: read, from: await ownState(for: read))
     }
     var read = read
-    if isPinned {
+    if isPinned || read.conditions.count > Self.fewConditions {
       ticket = ticket ?? client.pinTickets.take()
       read.pin = ticket?.pin(at: read.checkedAt)
     }
-    return try await answer(to: read, by: client)
+    let answer = try await answer(to: read, by: client)
+    if read.pin != nil { pinnedIndex = answer.page.index }
+    return answer
   }
 
   /// The state of the earlier reads, unless this one meets an overdue key there. The earlier reads
@@ -206,7 +210,7 @@ final class TransactionSource: @unchecked Sendable {
   nonisolated(nonsending) private func send(
     _ read: CheckedRead, by client: some ClusterClient, in era: Era
   ) async throws(ClusterError) -> CheckedRead.Answer {
-    if read.pin != nil, read.conditions.count > Self.fewConditions, !hasLostPin {
+    if read.conditions.count > Self.fewConditions, pinnedIndex == read.checkedAt, !hasLostPin {
       var unchecked = read
       unchecked.conditions = []
       do throws(ClusterError) {

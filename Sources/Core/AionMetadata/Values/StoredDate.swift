@@ -43,6 +43,33 @@ extension StoredDate: Codable {
   }
 }
 
+// MARK: - Bounds
+
+extension StoredDate {
+  /// The JSON of the earliest text that decodes to this date, and of the first one that does not.
+  ///
+  /// A `Date` is exact to about 100 ns. So JavaScript's `00.123Z` decodes to a date that this
+  /// library writes as `00.123000026Z`, and a bound must cover both.
+  var texts: (lowest: [UInt8], end: [UInt8]) {
+    let interval = date.timeIntervalSinceReferenceDate
+    let seconds = interval.rounded(.down)
+    let fraction = interval - seconds
+    let own = min(Int((fraction * 1e9).rounded()), 999_999_999)
+    let lowest = Int(((fraction - (interval - interval.nextDown) / 2) * 1e9).rounded(.up))
+    let highest = Int(((fraction + (interval.nextUp - interval) / 2) * 1e9).rounded(.down))
+    func json(_ nanoseconds: Int) -> [UInt8] {
+      let carry = nanoseconds < 0 ? -1 : nanoseconds / 1_000_000_000
+      let text =
+        Self.years.contains(Date(timeIntervalSinceReferenceDate: seconds + Double(carry)))
+        ? Self.text(
+          ofSeconds: seconds + Double(carry), nanoseconds: nanoseconds - carry * 1_000_000_000)
+        : Self.text(ofSeconds: seconds, nanoseconds: carry < 0 ? 0 : 999_999_999)
+      return Array("\"\(text)\"".utf8)
+    }
+    return (json(min(lowest, own)), json(max(highest, own) + 1))
+  }
+}
+
 // MARK: - The form that this library writes
 
 // Foundation's calendar takes longer for one date than its JSON coders take for a small struct. So

@@ -44,27 +44,32 @@ public struct NamedRefusal<Detail>: Sendable {
   /// The code that the error has, also for SQL clients.
   public let sqlState: String
   private let beginning: String
+  private let ending: String
   private let text: @Sendable (Detail) -> String
 
-  /// - Parameter beginning: The start of the message. It tells the refusal from others with the
-  ///   same code; a refusal with a code of its own needs none.
+  /// - Parameters:
+  ///   - beginning: The start of the message. It tells the refusal from others with the same code;
+  ///     a refusal with a code of its own needs none.
+  ///   - ending: The same for the end of the message.
   package init(
-    _ sqlState: String, beginning: String = "", text: @escaping @Sendable (Detail) -> String
+    _ sqlState: String, beginning: String = "", ending: String = "",
+    text: @escaping @Sendable (Detail) -> String
   ) {
     self.sqlState = sqlState
     self.beginning = beginning
+    self.ending = ending
     self.text = text
   }
 
   /// The error with this detail in its message.
   public func callAsFunction(_ detail: Detail) -> ClusterError {
-    .other(sqlState: sqlState, message: beginning + text(detail))
+    .other(sqlState: sqlState, message: beginning + text(detail) + ending)
   }
 
   /// Whether the error is this refusal, with any detail.
   public static func ~= (refusal: Self, error: any Error) -> Bool {
     guard case .other(refusal.sqlState, let message)? = error as? ClusterError else { return false }
-    return message.hasPrefix(refusal.beginning)
+    return message.hasPrefix(refusal.beginning) && message.hasSuffix(refusal.ending)
   }
 }
 

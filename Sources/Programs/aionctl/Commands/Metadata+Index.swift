@@ -14,7 +14,7 @@ extension Metadata {
         top-level fields with commas between them, such as state,runAt:date. The strings of a \
         field with :date compare as instants, and those of one with :uuid ignore case. If a field \
         ends in :optional, a value without it is left out of the index. The store refuses a value \
-        that lacks any other field.
+        that lacks any other field, or whose :date is not in the form of RFC 3339.
 
         To read an index, use metadata list --by.
         """,
@@ -37,21 +37,26 @@ extension Metadata {
 
     struct List: AsyncParsableCommand {
       static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List the indexes.")
+        commandName: "list",
+        abstract: "List the indexes, with their rows and their share of the quota.")
 
       @Argument(help: "Only indexes whose prefix begins with this.") var prefix = ""
       @OptionGroup var store: KeyStore
 
       func run() async throws {
-        let query = IndexesQuery(under: try [UInt8](argument: prefix))
-        var sheet = Sheet("prefix", "by", "unique", "built")
-        let indexes = try await store.read { try await $0.ask(query) }
-        for index in indexes {
+        let query = IndexUsageQuery(under: try [UInt8](argument: prefix))
+        var sheet = Sheet("prefix", "by", "unique", "built", "rows", "bytes")
+        let usages = try await store.read { try await $0.ask(query) }
+        for usage in usages {
+          let index = usage.index.definition
           sheet.add(
-            .text(index.definition.prefix.bytes.escaped), .text(index.definition.fieldList),
-            .flag(index.definition.isUnique), .flag(index.isBuilt))
+            .text(index.prefix.bytes.escaped), .text(index.fieldArgument), .flag(index.isUnique),
+            .flag(usage.index.isBuilt), .number(UInt64(usage.rows)), .number(UInt64(usage.bytes)))
         }
         store.printing.print(sheet)
+        for warning in usages.compactMap(\.warning) {
+          Message.print("aionctl: warning: \(warning)")
+        }
       }
     }
 
@@ -60,22 +65,26 @@ extension Metadata {
         commandName: "create",
         abstract: "Build an index beside other writers, or finish one.",
         discussion: """
-          If a stored value does not fit the index, the error names its key, and the index stays \
-          unfinished. Change that value and run the command again, or drop the index.
+          It first checks all values and the quota. If the index cannot be built, the error names \
+          up to 100 keys, or the size that is needed, and no part of the index stays.
           """)
 
       @OptionGroup var definition: Definition
+      @Flag(help: "Allow a prefix that ends in a letter or digit.") var startingWith = false
       @OptionGroup var writing: Writing
       @OptionGroup var store: KeyStore
 
       func run() async throws {
         let index = try definition.index()
-        try await store.write(writing) { plane in
+        let rows = try await store.write(writing) { plane in
           var bar = ProgressBar()
           defer { bar.end() }
-          try await plane.build(index) { bar.show($0, of: $1, "keys are indexed") }
+          try await plane.build(index, allowsAnyPrefix: startingWith) {
+            bar.show($0, of: $1, "keys are indexed")
+          }
+          return try await plane.countOfRows(in: index)
         }
-        Message.print("aionctl: the \(index.words) is built")
+        Message.print("aionctl: the \(index.words) is built, and has \(counted(rows, "row"))")
       }
     }
 
@@ -113,11 +122,15 @@ extension Metadata {
     var equal: [String] = []
     @Option(help: .init("With --by: the lowest value of the next field.", valueName: "json"))
     var from: String?
+    @Flag(help: "With --by: accept that values without a later optional field are left out.")
+    var skipMissing = false
 
     /// Nil without `--by`.
     func range(within bounds: Bounds, at place: Place) throws -> IndexRange? {
       guard let by else {
-        guard equal.isEmpty, from == nil else { throw ValidationError("give --by, too") }
+        guard equal.isEmpty, from == nil, !skipMissing else {
+          throw ValidationError("give --by, too")
+        }
         return nil
       }
       guard bounds.after == nil, place.database == nil else {
@@ -127,7 +140,7 @@ extension Metadata {
       do {
         return try IndexDefinition(prefix: prefix, by: by).entries(
           equalTo: Array(equal.joined(separator: ",").utf8), from: from.map { Array($0.utf8) },
-          before: bounds.before.map { Array($0.utf8) })
+          before: bounds.before.map { Array($0.utf8) }, skipsMissing: skipMissing)
       } catch {
         throw ValidationError(error.message)
       }

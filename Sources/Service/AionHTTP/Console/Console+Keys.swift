@@ -37,7 +37,10 @@ extension Console {
       shares.total.keys <= HTML.rowLimit
       && shares.largest.allSatisfy { $0.prefix.database == prefix.database && isKey($0) }
     let largest: HTML = isFlat ? "" : .section("The largest prefixes", table(of: shares))
-    let sections: [HTML] = ["<section>\(form)\(facts)</section>", largest, .section(title, listed)]
+    let indexes = prefix.database.isCluster ? section(ofIndexesUnder: bytes) : ""
+    let sections: [HTML] = [
+      "<section>\(form)\(facts)</section>", largest, indexes, .section(title, listed),
+    ]
     return Content(
       title: "Keys", body: "\(sections)", isRefreshed: shares.total.keys <= Self.refreshedKeyLimit)
   }
@@ -92,6 +95,23 @@ extension Console {
     let table = HTML.table(
       ["Prefix", "Database", "Keys", "Size"], rows + rest, else: "There is no key.")
     return "\(table)\(HTML.note("A key counts with its value and 128 bytes, as for the limit."))"
+  }
+
+  private func section(ofIndexesUnder prefix: [UInt8]) -> HTML {
+    let usages = IndexUsageQuery(under: prefix).answer(from: state)
+    guard !usages.isEmpty else { return "" }
+    let rows = usages.map { usage -> [HTML] in
+      let index = usage.index.definition
+      let kind = (index.isUnique ? "unique" : "–") + (usage.index.isBuilt ? "" : ", unfinished")
+      return [
+        link(index.prefix, to: address(ofPrefix: index.prefix)), "\(index.fieldArgument)",
+        "\(kind)",
+        "\(usage.rows)", cell(ByteCount(usage.bytes)),
+      ]
+    }
+    let table = HTML.table(["Prefix", "Fields", "Kind", "Rows", "Size"], rows, else: "")
+    let warnings: [HTML] = usages.compactMap(\.warning).map { .note("Warning: \($0)") }
+    return .section("Indexes", "\(table)\(warnings)")
   }
 
   private func keys(under prefix: MetadataKey, after: [UInt8]?) -> (table: HTML, next: [UInt8]?) {

@@ -6,6 +6,7 @@ import Synchronization
 /// The commands of a request, before the values that they keep from the catalog are filled in.
 struct DraftBatch {
   var batch: CommandBatch
+  var build: IndexBuild?
   /// The places of the commands that replace a role and keep its password.
   private var keepers: Set<Int> = []
   /// The conditions that the client has not sent, with their places.
@@ -38,6 +39,7 @@ struct DraftBatch {
 
   /// Proposes the batch, and returns one outcome for each of the client's commands.
   func propose(in call: Call) async throws -> Applied {
+    if let build { return try await build.carryOut(beginningWith: batch, in: call) }
     do {
       var applied = try await proposeKeepingPasswords(in: call)
       for (place, _) in requiredKeys.reversed() where place < applied.outcomes.count {

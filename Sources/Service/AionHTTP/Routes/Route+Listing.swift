@@ -62,10 +62,12 @@ extension Scan {
 extension Route {
   /// A list in pages, which all show one state.
   ///
-  /// - Parameter noun: What it lists, if that is not `name` in small letters.
+  /// - Parameters:
+  ///   - noun: What it lists, if that is not `name` in small letters.
+  ///   - takesPlainKey: Whether `after` may be a key that no page has given.
   static func list<Key: Sendable, Record>(
     _ path: String, _ name: String, _ key: Form<Key>, _ form: Form<Found<Record>>,
-    noun: String? = nil, isReversible: Bool = false,
+    noun: String? = nil, isReversible: Bool = false, takesPlainKey: Bool = true,
     weight: @escaping @Sendable (Record) -> Int = { _ in 0 },
     scan: @escaping @Sendable (Fields) throws -> Scan<Key, Record>
   ) -> Route {
@@ -83,7 +85,9 @@ extension Route {
     return Route(.GET, path, "list\(name)", summary, answer: page) { fields in
       let scan = try scan(fields)
       let after = try fields.take(
-        "after", position, "The next of the page before; after 410, list again. Or a plain key.")
+        "after", position,
+        "The next of the page before; after 410, list again."
+          + (takesPlainKey ? " Or a plain key." : ""))
       let limit =
         try fields.take("limit", .count(1...APILimits.longestPage), "100 by default.") ?? 100
       let freshness = try fields.freshness()
@@ -95,6 +99,9 @@ extension Route {
         throw Problem.invalid("\"at\" is \(wanted), and this listing shows index \(mark.index)")
       }
       return { call in
+        guard takesPlainKey || after == nil || after?.mark != nil else {
+          throw Problem.invalid("\"after\" must be the next of the page before")
+        }
         let state = try await call.state(
           continuing: mark, orAt: wanted, freshness, showing: scan.keys(after?.key))
         // JSON has each value twice, and a few hundred bytes around it.
