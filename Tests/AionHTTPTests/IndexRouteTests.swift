@@ -91,6 +91,16 @@ struct IndexRouteTests {
     }
   }
 
+  @Test("A deletion whose only bound is null deletes nothing")
+  func nullBound() async throws {
+    try await withJobs { web in
+      let range = "'kind':'deleteMetadataRange','prefix':'j/','after':null"
+      #expect(try await web("POST /v1/batch", "{'commands':[{\(range)}]}").status == 400)
+      try await web.ok("POST /v1/batch", "{'commands':[{\(range),'before':'j/c'}]}")
+      #expect(try await keys(rows, on: web) == "dc")
+    }
+  }
+
   @Test("A writer that knows nothing of the index is checked")
   func refusals() async throws {
     try await withJobs { web in

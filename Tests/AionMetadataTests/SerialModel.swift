@@ -68,7 +68,7 @@ enum SerialModel {
       case .many(let keys): return "\(try await edit.get(keys, from: numbers))"
       case .add(let key, let amount): try edit.add(amount, to: key, in: numbers)
       case .deleteRange(let own):
-        try edit.deleteAll(from: numbers, after: own.after, before: own.before)
+        try edit.apply(numbers.range(after: own.after, before: own.before).deletion)
       }
       return ""
     }

@@ -15,7 +15,8 @@ extension KeyStep {
       return [Self.words(key, sum)]
     case .delete(let key): try await plane.delete(key.name, from: space)
     case .deleteAll(let bounds):
-      try await plane.deleteAll(from: space, after: bounds.after?.name, before: bounds.before?.name)
+      _ = try await plane.propose(
+        space.range(after: bounds.after?.name, before: bounds.before?.name).deletion)
     }
     return []
   }
@@ -33,7 +34,7 @@ extension KeyStep {
         atMost: Self.sums.upperBound)
     case .delete(let key): try edit.delete(key.name, from: space)
     case .deleteAll(let bounds):
-      try edit.deleteAll(from: space, after: bounds.after?.name, before: bounds.before?.name)
+      try edit.apply(space.range(after: bounds.after?.name, before: bounds.before?.name).deletion)
     }
     return []
   }

@@ -73,39 +73,7 @@ extension KeyReader {
   }
 }
 
-extension CommandProposer {
-  /// As `deleteAll`, for the keys whose first part is below `before`.
-  @discardableResult
-  public func deleteAll<Space: KeyspaceProtocol, First: KeyPart, Second, each Rest>(
-    from keyspace: Space, after: Space.KeyArgument? = nil, before: First
-  ) async throws(ClusterError) -> Bool where Space.Key == (First, Second, repeat each Rest) {
-    try await propose(keyspace.range(after: after, beforeFirst: before).deletion).hasChanges
-  }
-
-  /// As `deleteAll`, for the keys whose first part is above `after`, and below `before`.
-  @discardableResult
-  public func deleteAll<Space: KeyspaceProtocol, First: KeyPart, Second, each Rest>(
-    from keyspace: Space, after: First, before: First? = nil
-  ) async throws(ClusterError) -> Bool where Space.Key == (First, Second, repeat each Rest) {
-    try await propose(keyspace.range(afterFirst: after, beforeFirst: before).deletion).hasChanges
-  }
-}
-
 extension AtomicEdit {
-  /// As `deleteAll`, for the keys whose first part is below `before`.
-  public func deleteAll<Space: KeyspaceProtocol, First: KeyPart, Second, each Rest>(
-    from keyspace: Space, after: Space.KeyArgument? = nil, before: First
-  ) throws(ClusterError) where Space.Key == (First, Second, repeat each Rest) {
-    try apply(keyspace.range(after: after, beforeFirst: before).deletion)
-  }
-
-  /// As `deleteAll`, for the keys whose first part is above `after`, and below `before`.
-  public func deleteAll<Space: KeyspaceProtocol, First: KeyPart, Second, each Rest>(
-    from keyspace: Space, after: First, before: First? = nil
-  ) throws(ClusterError) where Space.Key == (First, Second, repeat each Rest) {
-    try apply(keyspace.range(afterFirst: after, beforeFirst: before).deletion)
-  }
-
   /// As `pick`, for the keys whose first part is below `before`.
   nonisolated(nonsending) public func pick<
     Space: KeyspaceProtocol, First: KeyPart, Second, each Rest
@@ -128,13 +96,13 @@ extension AtomicEdit {
 }
 
 extension KeyspaceProtocol {
-  fileprivate func range(
+  func range(
     after: KeyArgument?, beforeFirst before: (any KeyPart)?
   ) throws(ClusterError) -> MetadataRange {
     try range(after: after).before(before.map { keys(withFirst: $0).start })
   }
 
-  fileprivate func range(
+  func range(
     afterFirst after: any KeyPart, beforeFirst before: (any KeyPart)?
   ) throws(ClusterError) -> MetadataRange {
     try range(after: nil, beforeFirst: before).from(keys(withFirst: after).end)

@@ -116,19 +116,6 @@ public final class AtomicEdit: KeyReader {
     try apply(.deleteMetadata(key.bytes, in: key.database))
   }
 
-  /// Removes all keys of a keyspace at the commit, or those above `after` and below `before`. It
-  /// counts as one write.
-  ///
-  /// - Throws: `Refusals.invalidArgument` for an empty prefix without bounds, and for a prefix
-  ///   that ends in a letter or digit.
-  public func deleteAll<Space: KeyspaceProtocol>(
-    from keyspace: Space, after: Space.KeyArgument? = nil, before: Space.KeyArgument? = nil
-  ) throws(ClusterError) {
-    try step { draft throws(ClusterError) in
-      try add(keyspace.deletion(after: after, before: before), to: &draft)
-    }
-  }
-
   /// Adds a command to the commit, such as `upsertRole` or `dropKeeping`. If the catalog refuses
   /// it, a later read or the commit throws that refusal.
   ///

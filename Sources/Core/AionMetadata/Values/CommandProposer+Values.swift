@@ -79,18 +79,6 @@ extension CommandProposer {
     return try await deleteMetadata(key.bytes, in: key.database)
   }
 
-  /// Removes all keys of a keyspace at once, or those above `after` and below `before`.
-  ///
-  /// - Returns: Whether there were any.
-  /// - Throws: `Refusals.invalidArgument` for an empty prefix without bounds, and for a prefix
-  ///   that ends in a letter or digit.
-  @discardableResult
-  public func deleteAll<Space: KeyspaceProtocol>(
-    from keyspace: Space, after: Space.KeyArgument? = nil, before: Space.KeyArgument? = nil
-  ) async throws(ClusterError) -> Bool {
-    try await propose(keyspace.deletion(after: after, before: before)).hasChanges
-  }
-
   /// All entries in the order of their keys, for a loop that need not hold them all in memory.
   ///
   ///     for try await (name, tenant) in store.list(tenants) { … }

@@ -1,21 +1,6 @@
 import AionCatalog
 public import AionModel
 
-extension KeyspaceProtocol {
-  /// Without bounds it is the deletion of a prefix, which needs no more than feature level 6.
-  func deletion(after: KeyArgument?, before: KeyArgument?) throws(ClusterError) -> Command {
-    let prefix = try _untyped.storedPrefix()
-    guard after != nil || before != nil else {
-      return .deleteMetadataPrefix(prefix.bytes, in: prefix.database)
-    }
-    return try range(after: after, before: before).deletion
-  }
-}
-
-extension MetadataRange {
-  var deletion: Command { .deleteMetadataRange(from: start, before: end, in: database) }
-}
-
 extension KeyspaceProtocol where Value == Int {
   func addition(
     of amount: Int, to key: KeyArgument, atLeast least: Int?, atMost most: Int?, ttl: Duration?

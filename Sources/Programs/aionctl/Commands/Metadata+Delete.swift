@@ -1,4 +1,5 @@
 import AionInspection
+import AionMetadata
 import AionModel
 import AionPlane
 import AionRPC
@@ -22,6 +23,8 @@ extension Metadata {
     @Flag(help: "Remove all keys that begin with KEY, at once.") var prefix = false
     @Option(help: "Remove the keys above this one, at once.") var after: String?
     @Option(help: "Remove the keys below this one, at once.") var before: String?
+    @Flag(help: "Remove a range in batches of 2,000 keys, as a large one under an index needs.")
+    var inSteps = false
     @Flag(name: .shortAndLong, help: "Do not ask before a prefix or a range.") var yes = false
     @Option(help: "The index that the entry must have.") var expect: UInt64?
     @OptionGroup var conditions: Conditions
@@ -39,6 +42,7 @@ extension Metadata {
       if key != nil, hasBounds, !prefix {
         throw ValidationError("add --prefix for a range under that prefix, or leave the key out")
       }
+      if isOfOneKey, inSteps { throw ValidationError("--in-steps is for a prefix or a range") }
       if !isOfOneKey, expect != nil {
         throw ValidationError(
           "--expect is for one key; use \(hasBounds ? "--if-range" : "--if-prefix")")
@@ -72,15 +76,39 @@ extension Metadata {
           let count = try await plane.ask(CountQuery(of: range))
           try Question.confirmDrop(of: "\(counted(count, "key")) \(try words())")
         }
+        guard !inSteps else { return try await deleteInSteps(range, on: plane) }
         let count = isOfOneKey ? nil : await count(range, on: plane)
         let batch = try conditions.batch(of: command(for: key, range), in: database)
         let applied = try await plane.propose(batch)
         Printing.note(applied)
         guard applied.hasChanges else { return "there was no key \(try words())" }
         return "deleted \(amount(count, at: applied.index)) at entry \(applied.index). "
-          + (try wayBack(in: database, from: applied.index))
+          + (try wayBack(in: database, of: applied.index...applied.index))
       }
       Message.print("aionctl: \(report)", hasConnection: true)
+    }
+
+    private func deleteInSteps(_ range: MetadataRange, on plane: any Plane) async throws -> String {
+      var bar = ProgressBar()
+      defer { bar.end() }
+      let total = try await plane.ask(CountQuery(of: range))
+      var (rest, count, entries) = (Optional(range), 0, ClosedRange<LogIndex>?.none)
+      do {
+        while let left = rest {
+          let step = try await plane.firstDeletion(in: left)
+          let applied = try await plane.propose(
+            conditions.batch(of: step.command, in: range.database))
+          if applied.hasChanges { entries = (entries?.lowerBound ?? applied.index)...applied.index }
+          count += step.keys
+          rest = step.rest
+          bar.show(count, of: max(count, total), "keys are deleted")
+        }
+      } catch let refusal as ClusterError where entries != nil {
+        throw ExitCode.doneInPart("after \(count) keys: \(refusal.forOperator); run it again")
+      }
+      guard let entries else { return "there was no key \(try words())" }
+      return "deleted \(counted(count, "key")) in entries \(entries.lowerBound) to "
+        + "\(entries.upperBound). " + (try wayBack(in: range.database, of: entries))
     }
 
     private func range(in database: DatabaseID) throws -> MetadataRange {
@@ -123,15 +151,17 @@ extension Metadata {
       return (index > count.index.next.next ? "about " : "") + counted(count.keys, "key")
     }
 
-    private func wayBack(in database: DatabaseID, from index: LogIndex) throws -> String {
+    private func wayBack(
+      in database: DatabaseID, of entries: ClosedRange<LogIndex>
+    ) throws -> String {
       let place = database.isCluster ? "" : " --database \(database.rawValue)"
       let keys = try [(" ", key), (" --after ", after), (" --before ", before)]
         .compactMap { option, key in
           try key.map { option + (try [UInt8](argument: $0).shellArgument) }
         }.joined()
       let undo =
-        "aionctl metadata undo\(keys)\(isOfOneKey ? " --exact" : "")\(place) --from \(index) --to "
-        + "\(index) \(try store.repeated())"
+        "aionctl metadata undo\(keys)\(isOfOneKey ? " --exact" : "")\(place) --from "
+        + "\(entries.lowerBound) --to \(entries.upperBound) \(try store.repeated())"
       guard store.directory == nil else { return "To undo that:\n  \(undo)" }
       return "To undo that, with a member's data directory:\n  \(undo) --log DIR"
     }

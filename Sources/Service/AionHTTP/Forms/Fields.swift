@@ -51,6 +51,11 @@ final class Fields {
     return copy
   }
 
+  /// Whether the request has this member as `null`. Ask before you take it.
+  func isNull(_ name: String) -> Bool {
+    if case .json(.null)? = given?[name] { true } else { false }
+  }
+
   /// A value that must be given.
   func need<Value>(_ name: String, _ form: Form<Value>, _ help: String? = nil) throws -> Value {
     guard

@@ -84,6 +84,7 @@ extension Write {
     "Remove the keys of a range. It needs a prefix, or a bound at each end.",
     draft: { fields in
       let prefix = try fields.keyPrefix()
+      let nullBound = ["before", "after", "from", "through"].first(where: fields.isNull)
       let bounds = try [
         ("before", "Only keys below it."), ("after", "Only keys above it."),
         ("from", "Only this key, and those above it."),
@@ -97,6 +98,10 @@ extension Write {
         {
           let flaw = key.isEmpty ? "is empty" : "does not begin with the prefix"
           throw Problem.invalid("\"\(name)\" \(flaw); a bound is a complete key")
+        }
+        if let nullBound, bounds.allSatisfy({ $0.key == nil }) {
+          throw Problem.invalid(
+            "\"\(nullBound)\" is null; give it a key, or use deleteMetadataPrefix for all keys")
         }
         guard range.end != nil, !range.start.isEmpty else {
           throw Problem.invalid("the range is open at one end; give a prefix, or two bounds")
