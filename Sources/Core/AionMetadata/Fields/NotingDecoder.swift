@@ -46,6 +46,31 @@ struct UnknownFields<Value: Decodable>: Decodable {
   }
 }
 
+/// The fields that `Value` may know, also if it cannot decode the stored value.
+struct KnownFields<Value: Decodable>: Decodable {
+  private let top = Place(path: [])
+
+  init(from decoder: any Decoder) {
+    _ = try? NotingDecoder(base: decoder, place: top).decode(Value.self)
+  }
+
+  /// True also for a field inside a known one that the decoding has not reached.
+  func mayInclude(_ path: FieldPath) -> Bool {
+    var places = [top]
+    for name in path {
+      var objects: [Place] = []
+      while let place = places.popLast() {
+        if place.openings.isEmpty { places += place.children.values } else { objects.append(place) }
+      }
+      guard !objects.isEmpty else { return true }
+      guard objects.flatMap(\.openings).contains(where: { $0.keys.init(stringValue: name) != nil })
+      else { return false }
+      places = objects.compactMap { $0.children[name] }
+    }
+    return true
+  }
+}
+
 extension ParsedJSON {
   /// The fields of an object by their names, or the elements of an array by their numbers.
   fileprivate var parts: [String: ParsedJSON] {

@@ -118,11 +118,7 @@ struct ReadValues {
     let ofTypes = ([reading.type] + reading.otherTypes).compactMap {
       StoredJSON.unknownFields(in: reading.json, to: $0)
     }
-    return ofTypes.joined().filter { path in
-      ofTypes.allSatisfy { unknown in
-        path.indices.contains { unknown.contains(Array(path[...$0])) }
-      }
-    }
+    return ofTypes.joined().filter { path in ofTypes.allSatisfy(path.isInside(anyOf:)) }
   }
 }
 
@@ -156,9 +152,13 @@ private struct FieldCounts {
 }
 
 extension FieldPath {
+  func isInside(anyOf paths: Set<FieldPath>) -> Bool {
+    indices.contains { paths.contains(Array(self[...$0])) }
+  }
+
   /// Whether this path is the field that the pattern names, or lies inside that field. The path
   /// `address.county` is inside the pattern `address`.
-  fileprivate func isInside(_ pattern: String) -> Bool {
+  func isInside(_ pattern: String) -> Bool {
     let wanted = pattern.split(separator: ".", omittingEmptySubsequences: false)
     func matches(_ names: [Substring]) -> Bool {
       names.starts(with: wanted) { $1 == "*" || $0 == $1 }

@@ -70,6 +70,14 @@ package enum StoredJSON {
     }
   }
 
+  /// Whether a type that cannot decode the value may know one of these fields.
+  static func mayKnow<Value: Decodable>(
+    anyOf paths: Set<FieldPath>, in bytes: [UInt8], _ type: Value.Type
+  ) -> Bool {
+    let known = try? decoder.decode(KnownFields<Value>.self, from: Data(bytes))
+    return paths.contains { known?.mayInclude($0) == true }
+  }
+
   private static func reason(_ error: any Error) -> String {
     switch error {
     case DecodingError.keyNotFound(let key, let context):

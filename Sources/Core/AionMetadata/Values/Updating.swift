@@ -57,8 +57,12 @@ extension CommandProposer {
     try await updateAll(keyspace, from: Space.Value.self, progressAt: progress, change)
   }
 
-  /// The same for a migration: it reads the values as an older type. A value that decodes only as
-  /// the keyspace's own type is left as it is.
+  /// The same for a migration: it reads the values as an older type.
+  ///
+  /// A value is left as it is if it has the new form: it decodes as the keyspace's own type, and
+  /// either does not decode as the old type, or has a field that only the new type knows.
+  ///
+  /// - Throws: Also `Refusals.invalidValue`, for a value that has such a field and does not decode.
   @discardableResult
   nonisolated(nonsending) public func updateAll<Space: KeyspaceProtocol, Old: Decodable & Sendable>(
     _ keyspace: Space, from _: Old.Type, progressAt progress: String,
@@ -148,7 +152,9 @@ private struct Rewrite<Space: KeyspaceProtocol> {
   ) throws -> Bool {
     let stored = MetadataKey(of: entry)
     guard let key = try keyspace.key(stored: entry.key) else { return false }
-    guard let old: Old = try? StoredJSON.decode(entry.value, at: stored) else {
+    guard let old: Old = try? StoredJSON.decode(entry.value, at: stored),
+      !hasFieldOfNewType(entry.value, unknownTo: Old.self)
+    else {
       // Throws, unless the value has the new form or may be skipped.
       _ = try keyspace.entry(key: entry.key, value: entry.value)
       return false
@@ -157,5 +163,17 @@ private struct Rewrite<Space: KeyspaceProtocol> {
     try edit.step { $0.readValues.note(entry.value, at: stored, readAs: Old.self) }
     try edit.put(new, at: stored, in: keyspace._untyped, expiry: nil, mayKeep: true)
     return true
+  }
+
+  /// `Codable` skips the fields that it does not know, so a new value often decodes as an old one.
+  private func hasFieldOfNewType<Old: Decodable>(_ json: [UInt8], unknownTo _: Old.Type) -> Bool {
+    guard Old.self != Space.Value.self,
+      let further = StoredJSON.unknownFields(in: json, to: Old.self),
+      !further.isEmpty
+    else { return false }
+    guard let unknown = StoredJSON.unknownFields(in: json, to: Space.Value.self) else {
+      return StoredJSON.mayKnow(anyOf: further, in: json, Space.Value.self)
+    }
+    return further.contains { !$0.isInside(anyOf: unknown) }
   }
 }
