@@ -6,6 +6,15 @@ import Testing
 @Suite(
   "Updates, first parts as bounds, and other conveniences", .serialized, .timeLimit(.minutes(5)))
 struct UpdateTests {
+  @Test("An update can set a TTL, and remove it")
+  func ttl() async throws {
+    let plane = InMemoryControlPlane()
+    for ttl in [Duration.seconds(3_600), nil] {
+      try await plane.update("a", in: numbers, default: 0, ttl: ttl) { $0 += 1 }
+      #expect(try await plane.expiry(of: "a", in: numbers)?.ttl == ttl)
+    }
+  }
+
   private struct Stop: Error {}
 
   @Test(

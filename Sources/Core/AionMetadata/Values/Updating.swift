@@ -21,6 +21,18 @@ extension AtomicEdit {
     try put(value, at: key, in: keyspace)
     return value
   }
+
+  /// The same, and the key is deleted this long after the commit. With nil, it becomes permanent.
+  @discardableResult
+  nonisolated(nonsending) public func update<Space: KeyspaceProtocol>(
+    _ key: Space.KeyArgument, in keyspace: Space, default initial: Space.Value? = nil,
+    ttl: Duration?, _ change: (inout Space.Value) throws -> Void
+  ) async throws -> Space.Value? {
+    guard var value = try await get(key, from: keyspace) ?? initial else { return nil }
+    try change(&value)
+    try put(value, at: key, in: keyspace, ttl: ttl)
+    return value
+  }
 }
 
 extension CommandProposer {
@@ -31,6 +43,17 @@ extension CommandProposer {
     _ change: (inout Space.Value) throws -> Void
   ) async throws -> Space.Value? {
     try await atomically { try await $0.update(key, in: keyspace, default: initial, change) }
+  }
+
+  /// The same, and the key is deleted this long after the commit. With nil, it becomes permanent.
+  @discardableResult
+  nonisolated(nonsending) public func update<Space: KeyspaceProtocol>(
+    _ key: Space.KeyArgument, in keyspace: Space, default initial: Space.Value? = nil,
+    ttl: Duration?, _ change: (inout Space.Value) throws -> Void
+  ) async throws -> Space.Value? {
+    try await atomically {
+      try await $0.update(key, in: keyspace, default: initial, ttl: ttl, change)
+    }
   }
 
   /// Rewrites all values of a keyspace in batches, beside other writers.
