@@ -5,6 +5,7 @@ import Testing
 struct Mail: Codable { var to: String }
 
 let outbox = Keyspace<Mail>("outbox/").keyed(by: Date.self, UUID.self)
+  .skippingInvalid(orNewer: true) { key, error in print("mail \(key) waits: \(error)") }
 let sending = Keyspace<Mail>("sending/").keyed(by: UUID.self)
 
 func enqueue(_ mail: Mail, on store: some CommandProposer) async throws {
@@ -23,6 +24,7 @@ func takeMail(on store: some CommandProposer) async throws -> (id: UUID, mail: M
 struct Reminder: Codable { var text: String, runAt: Date }
 
 let reminders = Keyspace<Reminder>("reminder/")
+  .skippingInvalid(orNewer: true) { key, error in print("reminder \(key) waits: \(error)") }
 let byTime = reminders.index(Field("runAt", \.runAt))
 
 func takeReminder(at now: Date, on store: some CommandProposer) async throws -> String? {
@@ -56,6 +58,34 @@ struct QueueExamples {
       workers.cancelAll()
     }
     #expect(try await store.count(outbox) == 0)
+  }
+
+  @Test("An invalid job and a newer one stop no worker, and are not lost")
+  func badJobs() async throws {
+    let (store, start) = (InMemoryControlPlane(), Date(timeIntervalSince1970: 0))
+    let raw = Keyspace<[String: String]>("outbox/").keyed(by: Date.self, UUID.self)
+    let bad = [["too": "a"], ["to": "b", "cc": "c"]]
+    for (second, job) in zip([1.0, 2], bad) {
+      try await store.put(job, at: (start + second, UUID()), in: raw)
+    }
+    let (sent, receiver) = AsyncStream<String>.makeStream()
+    let worker = Task { try await work(on: store) { receiver.yield($0.to) } }
+    defer { worker.cancel() }
+    var mails = sent.makeAsyncIterator()
+    for address in ["d", "e"] {
+      try await enqueue(Mail(to: address), on: store)
+      #expect(await mails.next() == address)
+    }
+    #expect(try await store.list(raw, limit: .max).map(\.value) == bad)
+
+    try await store.createIndex(byTime)
+    let due = "1970-01-01T00:00:00Z"
+    for (key, job) in [["runAt": due], ["runAt": due, "text": "", "sound": "x"]].enumerated() {
+      try await store.put(job, at: key, in: Keyspace("reminder/"))
+    }
+    try await store.put(Reminder(text: "", runAt: start + 1), at: "good", in: reminders)
+    for key in ["good", nil] { #expect(try await takeReminder(at: start + 2, on: store) == key) }
+    #expect(try await store.count(reminders) == 3)
   }
 
   @Test("A reminder that is taken becomes due again")

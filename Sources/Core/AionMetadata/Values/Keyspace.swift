@@ -1,5 +1,6 @@
 package import AionCatalog
 public import AionModel
+import AionText
 
 /// The entries of your metadata that have one prefix and one type of value.
 ///
@@ -19,6 +20,7 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
   /// The function of `skippingInvalid`. If it is nil, an entry that does not decode ends its
   /// listing with an error.
   private var reportInvalid: (@Sendable (String, ClusterError) -> Void)?
+  private var skipsNewer = false
   var droppedFields: [String] = []
   /// Whether `within` has fixed first parts, so that a typed key is a further part.
   private(set) var isWithinParts = false
@@ -61,6 +63,7 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
     let start = [UInt8](prefix: prefix, parts: [first.keyText] + others.map(\.keyText))
     var narrowed = Keyspace(String(decoding: start, as: UTF8.self) + String.partEnd, in: database)
     narrowed.reportInvalid = reportInvalid
+    narrowed.skipsNewer = skipsNewer
     narrowed.droppedFields = droppedFields
     narrowed.isWithinParts = true
     return narrowed
@@ -80,20 +83,38 @@ public struct Keyspace<Value: Codable & Sendable>: KeyspaceProtocol {
     return narrower
   }
 
-  /// The same keyspace, whose listings and observers go past an entry that does not decode.
+  /// The same keyspace, whose listings, picks and observers go past an entry that does not decode.
   ///
   ///     let readable = tenants.skippingInvalid { key, error in log(error) }
   ///
   /// They leave such an entry out, and it does not count towards a limit. `get` still throws.
   ///
-  /// - Parameter report: Gets the key without the prefix, and the reason, each time that the entry
-  ///   is met.
+  /// - Parameters:
+  ///   - orNewer: Also skip a value with a field that `Value` does not know. A transaction could
+  ///     not put such a value back, so a worker of a queue leaves it for a newer program.
+  ///   - report: Gets the key without the prefix, and the reason, each time that the entry is met.
   public func skippingInvalid(
+    orNewer: Bool = false,
     _ report: @escaping @Sendable (_ key: String, _ error: ClusterError) -> Void
   ) -> Keyspace {
     var lenient = self
     lenient.reportInvalid = report
+    lenient.skipsNewer = orNewer
     return lenient
+  }
+
+  /// Throws for a value that this keyspace skips as newer.
+  @inline(__always)
+  func requireKnownFields(
+    of json: @autoclosure () -> [UInt8], at key: @autoclosure () -> MetadataKey
+  ) throws(ClusterError) {
+    guard skipsNewer, let unknown = StoredJSON.unknownFields(in: json(), to: Value.self) else {
+      return
+    }
+    let kept = unknown.filter { path in !droppedFields.contains { path.isInside($0) } }
+    guard let field = kept.map({ $0.joined(separator: ".") }).min() else { return }
+    throw Refusals.invalidValue(
+      "\(key().words) has the field \(field.shown), which \(Value.self) does not know")
   }
 
   /// A listing that skips invalid entries may look beyond its limit.

@@ -14,7 +14,9 @@ extension KeyspaceProtocol {
   @inline(__always)
   func value(_ json: [UInt8], at key: [UInt8]) throws(ClusterError) -> Value? {
     do throws(ClusterError) {
-      return try decoded(json, at: MetadataKey(database: _untyped.database, bytes: key))
+      let stored = MetadataKey(database: _untyped.database, bytes: key)
+      try _untyped.requireKnownFields(of: json, at: stored)
+      return try decoded(json, at: stored)
     } catch {
       try _untyped.skip(key, because: error)
       return nil
@@ -27,6 +29,7 @@ extension KeyspaceProtocol {
   ) throws(ClusterError) -> (key: Key, old: Value?, new: Value?)? {
     guard let own = try self.key(stored: key.bytes) else { return nil }
     do throws(ClusterError) {
+      if let new { try _untyped.requireKnownFields(of: new, at: key) }
       return (own, try decoded(old, at: key), try decoded(new, at: key))
     } catch {
       try _untyped.skip(key.bytes, because: error)

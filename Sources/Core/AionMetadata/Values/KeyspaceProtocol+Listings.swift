@@ -50,8 +50,9 @@ extension KeyspaceProtocol {
     orDestroy key: UnsafeMutableRawPointer
   ) throws(ClusterError) -> Bool {
     do throws(ClusterError) {
-      let decoded: Value = try StoredJSON.decode(
-        json, at: MetadataKey(database: _untyped.database, bytes: Array(stored)))
+      var whole: MetadataKey { MetadataKey(database: _untyped.database, bytes: Array(stored)) }
+      try _untyped.requireKnownFields(of: Array(json), at: whole)
+      let decoded: Value = try StoredJSON.decode(json, at: whole)
       value.assumingMemoryBound(to: Value.self).initialize(to: decoded)
       return true
     } catch {

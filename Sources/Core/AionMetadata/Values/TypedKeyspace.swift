@@ -63,10 +63,11 @@ public struct TypedKeyspace<Key: Sendable, Value: Codable & Sendable>: KeyspaceP
 
   /// As `Keyspace.skippingInvalid`. It also skips the keys that are not of this type.
   public func skippingInvalid(
+    orNewer: Bool = false,
     _ report: @escaping @Sendable (_ key: String, _ error: ClusterError) -> Void
   ) -> Self {
     var lenient = self
-    lenient._untyped = _untyped.skippingInvalid(report)
+    lenient._untyped = _untyped.skippingInvalid(orNewer: orNewer, report)
     return lenient
   }
 }
