@@ -11,7 +11,7 @@ struct Export: ParsableCommand {
     abstract: "Print keys and values as they were, for aionctl metadata import.",
     discussion: """
       A line is a JSON object with the key, the value as text or else in base64, and any expiry. \
-      The sequences come first, so that an import can raise them. Without --database it prints \
+      The sequences and indexes come first, for the import. Without --database it prints \
       the keys of the cluster.
 
       For the keys of a database, give --database to both the export and the import. An export \
@@ -53,6 +53,10 @@ struct Export: ParsableCommand {
       let range = whole.after(after).before(before)
       for sequence in SequenceQuery().answer(from: state.snapshot) {
         output.line(sequence.line.description)
+      }
+      let indexes = IndexesQuery(under: []).answer(from: state.snapshot)
+      for index in KeyExport.indexes(among: indexes, of: range) {
+        output.line(index.definition.line.description)
       }
       for (key, stored) in state.snapshot.metadataRecords.elements(in: range) {
         let line = MetadataLine(

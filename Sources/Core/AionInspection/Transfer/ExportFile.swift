@@ -13,6 +13,7 @@ package struct ExportFile {
 
   package let lines: [MetadataLine]
   package let sequences: [SequenceRecord]
+  package let indexes: [IndexDefinition]
 
   /// Stops at the first wrong line, so a wrong file is not read to its end.
   ///
@@ -31,7 +32,9 @@ package struct ExportFile {
     guard parser.takeLines() else {
       throw Fault(description: "\(path.shown), \(parser.fault ?? "")")
     }
-    (lines, sequences) = (parser.lines, parser.sequences)
+    lines = parser.lines
+    sequences = parser.sequences
+    indexes = parser.indexes
   }
 
   private struct Parser {
@@ -39,6 +42,7 @@ package struct ExportFile {
     var reader = LineReader(longestLine: 7 * Limits.metadataValueLength.bytes)
     private(set) var lines: [MetadataLine] = []
     private(set) var sequences: [SequenceRecord] = []
+    private(set) var indexes: [IndexDefinition] = []
     private(set) var fault: String?
     /// The number of each of `lines` in the file, while the keys ascend.
     private var numbers: [Int] = []
@@ -70,6 +74,11 @@ package struct ExportFile {
       guard !members.contains(where: { $0.name == "sequence" }) else {
         try require(sequences.count + 1, atMost: Limits.sequences, "sequences")
         return sequences.append(try SequenceRecord(members))
+      }
+      // A line of metadata list --json has an index too, and gets the error of a key's line.
+      guard members[named: "index"] == nil || members[named: "key"] != nil else {
+        try require(indexes.count + 1, atMost: 1_024, "indexes")
+        return indexes.append(try IndexDefinition(members))
       }
       let line = try MetadataLine(members)
       if let first = note(line.key, inLine: text.number) {
@@ -147,6 +156,20 @@ extension SequenceRecord {
       case .number(let text)? = members[named: "next"], let next = Int(text), next >= 0
     else { throw Refusals.invalidArgument(#"write a sequence as {"sequence":"…","next":1000}"#) }
     self.init(key: try MetadataKey(escaped: name, as: "name of a sequence"), next: next)
+  }
+}
+
+extension IndexDefinition {
+  fileprivate init(_ members: [ParsedJSON.Member]) throws(ClusterError) {
+    guard members.count == 3, case .text(let prefix)? = members[named: "index"],
+      case .text(let list)? = members[named: "by"],
+      case .flag(let isUnique)? = members[named: "unique"]
+    else {
+      throw Refusals.invalidArgument(
+        #"write an index as {"index":"user/","by":"mail","unique":true}"#)
+    }
+    try self.init(
+      prefix: MetadataKey(escaped: prefix, as: "prefix").bytes, by: list, isUnique: isUnique)
   }
 }
 

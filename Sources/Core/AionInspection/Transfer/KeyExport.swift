@@ -2,7 +2,7 @@ package import AionModel
 package import AionPlane
 import AionText
 
-/// The sequences, and the keys under a prefix, all from one state, as the JSON lines that
+/// The sequences, the indexes, and the keys under a prefix, as the JSON lines that
 /// `KeyImport` takes.
 ///
 /// The export finishes even if the keys are written all the time. For that it watches the prefix
@@ -11,9 +11,16 @@ import AionText
 /// failures `aionctl` prints nothing, and exits with 1. A client with the role `keys` exports the
 /// sequences that it may write.
 package struct KeyExport {
-  /// What the export leaves out, a sentence each.
+  /// The kinds of record about keys that no export has, each with its words for the help.
+  package static let leftOut: KeyValuePairs<String, String> = [
+    "cluster": "the quota", "hidden": "the keys of dropped databases",
+    "keyClaim": "idempotency keys", "keyedWrite": "the outcomes that those keys remember",
+  ]
+
+  /// What this export leaves out besides, a sentence each.
   package private(set) var warnings: [String] = []
   private var sequences: [SequenceRecord] = []
+  private var indexes: [IndexRecord] = []
   private let keys: SpooledKeys
 
   /// Reads all pages. Above 4 MiB they wait in a temporary file.
@@ -23,14 +30,31 @@ package struct KeyExport {
     keys = try await follower.list(into: SpooledKeys.self)
     // They are read after the keys, so they are past every number that those use.
     sequences = try await plane.ask(SequenceQuery())
+    do { indexes = try await plane.ask(IndexesQuery(under: [])) } catch {
+      // The role keys may ask only under its own prefixes.
+      guard error.isForbidden else { throw error }
+      if prefix.database.isCluster {
+        indexes = try await plane.ask(IndexesQuery(under: prefix.bytes))
+      }
+    }
+    indexes = Self.indexes(among: indexes, of: MetadataRange(under: prefix))
     if let omission = try? await plane.ask(MetadataUsageQuery(prefix: prefix)).omission {
       warnings.append(omission)
+    }
+  }
+
+  /// The built indexes over some key of a range.
+  package static func indexes(among all: [IndexRecord], of range: MetadataRange) -> [IndexRecord] {
+    all.filter { index in
+      index.isBuilt && range.database.isCluster
+        && !range.clamped(to: MetadataRange(under: index.definition.prefix)).isEmpty
     }
   }
 
   /// - Parameter output: Gets the bytes in chunks.
   package func write(to output: ([UInt8]) -> Void) throws {
     output(sequences.flatMap { "\($0.line)\n".utf8 })
+    output(indexes.flatMap { "\($0.definition.line)\n".utf8 })
     var reader = SpooledKeys.Reader(of: keys)
     var lines: [UInt8] = []
     while let entry = try reader.next() {

@@ -26,6 +26,10 @@ package struct KeyImport {
   private let database: DatabaseID
   private let options: Options
   private var sequences = SequenceRaise()
+  /// The indexes of the file that it builds.
+  private var newIndexes: [IndexDefinition] = []
+  /// By how much the rows of all indexes grow.
+  private var growthOfIndexes = 0
   private var lines: [MetadataLine] = []
   /// By the place in `lines`.
   private var present: [Int: MetadataEntry] = [:]
@@ -46,6 +50,7 @@ package struct KeyImport {
     takeCurrentLines(of: file, at: plane.now)
     present = try await plane.entries(at: lines.map(\.key), in: database)
     try chooseLines()
+    try await planIndexes(of: file, on: plane)
     guard !file.sequences.isEmpty else { return }
     let reached = try await plane.ask(SequenceQuery())
     sequences = SequenceRaise(
@@ -57,6 +62,16 @@ package struct KeyImport {
   nonisolated(nonsending) package func write(
     to plane: any CommandProposer, progress: WriteProgress = { _, _ in }
   ) async throws {
+    let write = { @Sendable [lines, present, chosen] (number: Int) in
+      let place = chosen[number]
+      return CheckedWrite(key: lines[place].key, line: lines[place], over: present[place])
+    }
+    let sizes = chosen.indices.map { write($0).size }
+    let batches = WriteSize.batches(of: sizes)
+    let growth = sizes.reduce(growthOfIndexes) { $0 + $1.growth }
+    if !newIndexes.isEmpty { try await plane.requireRoom(for: growth) }
+    // They come before the keys, because a second run would find their prefixes not empty.
+    for index in newIndexes { try await plane.build(index, allowsAnyPrefix: true) }
     do { try await sequences.carryOut(on: plane) } catch {
       throw ClusterError.other(
         sqlState: error.sqlState,
@@ -64,17 +79,51 @@ package struct KeyImport {
           "no key was written, because a sequence cannot be raised: \(error.message). If the keys "
           + "use none of its numbers, remove its line from the file")
     }
-    let write = { @Sendable [lines, present, chosen] (number: Int) in
-      let place = chosen[number]
-      return CheckedWrite(key: lines[place].key, line: lines[place], over: present[place])
-    }
-    let sizes = chosen.indices.map { write($0).size }
-    let (batches, growth) = (WriteSize.batches(of: sizes), sizes.reduce(0) { $0 + $1.growth })
     try await plane.writeBatches(ofCounts: batches.map(\.count), growth: growth, progress: progress)
     { [database] in
       batches[$0].map { write($0).command(in: database) }
     } send: { _, commands throws(ClusterError) in
       _ = try await plane.propose(CommandBatch(commands))
+    }
+  }
+
+  /// An index over keys that the store has already might reject the writes of their programs. So it
+  /// builds only an index whose prefix is empty.
+  private mutating func planIndexes(
+    of file: ExportFile, on plane: any CommandProposer
+  ) async throws(ClusterError) {
+    guard database.isCluster else {
+      guard let index = file.indexes.first else { return }
+      return remarks.append("leaving out the \(index.words), because a database has no indexes")
+    }
+    var existing: [IndexRecord] = []
+    do { existing = try await plane.ask(IndexesQuery(under: [])) } catch {
+      guard error.isForbidden else { throw error }
+    }
+    for index in file.indexes
+    where !existing.contains(where: { $0.definition == index && $0.isBuilt }) {
+      let count: Int?
+      do { count = try await plane.ask(CountQuery(of: MetadataRange(under: index.prefix))) } catch {
+        guard error.isForbidden else { throw error }
+        count = nil
+      }
+      if count == 0 {
+        newIndexes.append(index)
+        remarks.append("building the \(index.words)")
+      } else {
+        remarks.append(
+          "warning: the file has the \(index.words), and its prefix is in use here; to build it: "
+            + "aionctl metadata index create \(index.arguments)"
+            + (index.prefix.bytes.endsInWord ? " --starting-with" : ""))
+      }
+    }
+    for index in Set(existing.map(\.definition) + newIndexes).sorted(by: { $0.words < $1.words }) {
+      for place in chosen where lines[place].key.starts(with: index.prefix.bytes) {
+        let key = lines[place].key
+        growthOfIndexes += try index.lengthOfRow(of: lines[place].value, at: key)
+        growthOfIndexes -=
+          present[place].flatMap { try? index.lengthOfRow(of: $0.value, at: key) } ?? 0
+      }
     }
   }
 

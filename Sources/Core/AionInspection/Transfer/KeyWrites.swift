@@ -105,7 +105,7 @@ extension CommandProposer {
     }
   }
 
-  private func requireRoom(for growth: Int) async throws {
+  func requireRoom(for growth: Int) async throws {
     let usage: MetadataUsageQuery.Answer
     do {
       usage = try await ask(MetadataUsageQuery(prefix: .init(database: .cluster, bytes: [])))

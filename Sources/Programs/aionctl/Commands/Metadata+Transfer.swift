@@ -17,6 +17,10 @@ extension Metadata {
         A key that expires also has "expiry", with its deadline or the TTL of its renewals. The
         sequences come first, whatever the prefix, so that an import can raise them:
           {"sequence":"invoice","next":1025}
+        The indexes over its keys follow:
+          {"index":"user/","by":"mail","unique":true}
+
+        It leaves out \#(KeyExport.leftOut.map(\.value).joined(separator: ", ")).
 
         Nothing is printed until all pages are read. Above 4 MiB they wait in a file in TMPDIR.
         """#)
@@ -50,6 +54,9 @@ extension Metadata {
 
         It first raises the sequences that are behind those of the file. Then restart the running \
         programs that draw from them.
+
+        It builds an index of the file if no key has its prefix yet. Otherwise it prints the \
+        command that builds it.
         """)
 
     @Argument(help: "The file; - for standard input.", completion: .file()) var file: String
@@ -67,7 +74,7 @@ extension Metadata {
     func run() async throws {
       let contents: ExportFile
       do { contents = try ExportFile(at: file) } catch { throw ValidationError("\(error)") }
-      if contents.lines.isEmpty, contents.sequences.isEmpty {
+      if contents.lines.isEmpty, contents.sequences.isEmpty, contents.indexes.isEmpty {
         Message.print("aionctl: warning: \(file.shown) has no entries")
       }
       let counts = try await store.write(writing) { plane in

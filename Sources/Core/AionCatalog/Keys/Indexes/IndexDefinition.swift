@@ -55,11 +55,8 @@ extension IndexDefinition {
   /// As `fieldList`, and with the marks in a name escaped, so that `init(prefix:by:)` reads it.
   package var fieldArgument: String {
     list { name in
-      String(
-        name.escaped.unicodeScalars.flatMap { scalar in
-          ",.:".unicodeScalars.contains(scalar)
-            ? #"\x"# + [UInt8(ascii: scalar)].hexadecimal : String(scalar)
-        })
+      name.escaped.replacing(",", with: #"\x2c"#).replacing(".", with: #"\x2e"#)
+        .replacing(":", with: #"\x3a"#)
     }
   }
 
@@ -82,6 +79,13 @@ extension IndexDefinition {
 
   package var properties: JSONFields {
     ["prefix": .text(prefix.bytes.escaped), "by": .text(fieldList), "unique": .flag(isUnique)]
+  }
+
+  /// Its line in an export.
+  package var line: JSONValue {
+    JSONValue(fields: [
+      "index": .text(prefix.bytes.escaped), "by": .text(fieldArgument), "unique": .flag(isUnique),
+    ])
   }
 
   /// - Parameter list: As `fieldArgument`.
