@@ -2,6 +2,7 @@ import AionInspection
 import AionLog
 import AionModel
 import AionPlane
+import Synchronization
 
 /// A log of writes to keys, and the state that it leads to. Its first batch is entry 2.
 struct KeyLog {
@@ -45,16 +46,23 @@ struct KeyLog {
 
   /// Writes the plan, and adds its batches to the log.
   ///
-  /// - Parameter meanwhile: What others write after the plan was made.
+  /// - Parameters:
+  ///   - meanwhile: What others write after the plan was made.
+  ///   - rival: What others write just before each attempt of the undo, by its number from 1.
   mutating func carryOut(
-    _ plan: UndoPlan, because reason: String? = nil, after meanwhile: CommandBatch...
+    _ plan: UndoPlan, because reason: String? = nil, after meanwhile: CommandBatch...,
+    rival: @escaping @Sendable (Int) -> Command? = { _ in nil }
   ) async throws {
     let plane = InMemoryControlPlane(
       log: InMemoryLog(state.snapshot, clock: { Workshop.time(100) }))
     for batch in meanwhile { _ = try plane.propose(batch) }
-    try await plan.write(to: plane, because: reason)
+    try await plan.write(to: Contested(base: plane, rival: rival), because: reason)
     while state.snapshot.applied < plane.snapshot().applied {
-      try add(await plane.changePage(from: state.snapshot.applied.next).changes.map(\.batch))
+      for change in try await plane.changePage(from: state.snapshot.applied.next).changes {
+        // A refused batch is no change, but has an index.
+        let refused = Int(change.index.rawValue - state.snapshot.applied.next.rawValue)
+        try add(Array(repeating: CommandBatch([]), count: refused) + [change.batch])
+      }
     }
   }
 
@@ -67,6 +75,36 @@ struct KeyLog {
     state.snapshot.metadata(prefix: []).entries.map { "\($0.key.text)=\($0.value.text)" }
       .joined(separator: " ")
   }
+}
+
+private final class Contested: CommandProposer {
+  let base: InMemoryControlPlane
+  let rival: @Sendable (Int) -> Command?
+  private let attempts = Atomic(0)
+
+  init(base: InMemoryControlPlane, rival: @escaping @Sendable (Int) -> Command?) {
+    self.base = base
+    self.rival = rival
+  }
+
+  var wrappedPlane: (any CommandProposer)? { base }
+  var now: WallTime { base.now }
+
+  func propose(_ batch: CommandBatch) async throws(ClusterError) -> Applied {
+    if let command = rival(attempts.add(1, ordering: .relaxed).newValue) {
+      // A task of its own, so that it does not get the reason of the undo.
+      _ = await Task.detached { [base] in try await base.propose(command) }.result
+    }
+    return try await (base as any CommandProposer).propose(batch)
+  }
+
+  func read<Answer: Sendable>(
+    _ body: (ClusterSnapshot) throws(ClusterError) -> Answer
+  ) throws(ClusterError) -> Answer {
+    try base.read(body)
+  }
+
+  func snapshot() -> ClusterSnapshot { base.snapshot() }
 }
 
 extension CommandBatch {

@@ -56,6 +56,51 @@ struct UndoCounterTests {
     }
   }
 
+  @Test(
+    "After the plan, only additions may change a counter",
+    arguments: [[.set("n", "0")], [.unset("n"), .add(7, to: "n")]] as [[Command]])
+  func resetMeanwhile(commands: [Command]) async throws {
+    var log = try log()
+    let plan = try log.plan(mistake)
+    await #expect(throws: ClusterError.self) {
+      try await log.carryOut(plan, after: CommandBatch(commands))
+    }
+  }
+
+  @Test("It finishes although an addition defeats each attempt")
+  func busy() async throws {
+    var log = try log()
+    try await log.carryOut(log.plan(mistake)) { _ in .add(10, to: "n") }
+    #expect(log.contents == "f/a=x f/b=x n=92")
+    #expect(try log.plan(mistake).lines == [])
+  }
+
+  @Test("It fails loudly if a put has slipped in before a commit without an index")
+  func slippedIn() async throws {
+    var log = try log()
+    let plan = try log.plan(mistake)
+    await #expect(throws: UncertainSubtraction.self) {
+      try await log.carryOut(plan) { $0 < 9 ? .add(1, to: "n") : .set("n", "0") }
+    }
+  }
+
+  @Test(
+    "It removes the expiry of an addition, unless a later one has a TTL", arguments: [false, true])
+  func expiry(isAskedAgain: Bool) async throws {
+    var expiry = KeyExpiry.at(Workshop.time(500))
+    expiry.isForExistingKey = true
+    var log = try KeyLog([
+      CommandBatch(.set("n", "1")), CommandBatch(.addToMetadata([0x6E], amount: 5, expiry: expiry)),
+      CommandBatch(.addToMetadata([0x6E], amount: 1, expiry: isAskedAgain ? expiry : nil)),
+    ])
+    try await log.carryOut(log.plan(mistake)) { $0 < 12 ? .add(10, to: "n") : nil }
+    #expect(log.contents == (isAskedAgain ? "n=92" : "n=112"))
+    #expect((log.state.snapshot.metadata([0x6E])?.expiry != nil) == isAskedAgain)
+    #expect(try log.plan(mistake).lines == [])
+    #expect(try log.plan(mistake).doubtfulUndo == nil)
+    #expect(try log.plan(ChangeSelection(4...4)).lines == ["n-1"])
+  }
+
   @Test("An addition stays if all other keys of its transaction do")
   func spared() throws {
     let plan = try log(then: CommandBatch([.set("f/a", "y"), .add(1, to: "n")])).plan(mistake)

@@ -152,6 +152,59 @@ struct UndoPlanTests {
     #expect(try log.plan(ChangeSelection(3...3)).lines == ["a=1 if 7", "b=1 if 7"])
   }
 
+  @Test("An undo that reaches back before the selection is named, and nothing is written")
+  func reachingBack() async throws {
+    var log = try KeyLog([
+      CommandBatch([.set("a", "100"), .set("b", "100"), .set("c", "100")]),
+      CommandBatch([.set("b", "90"), .set("a", "110")]),
+      CommandBatch([.set("c", "90"), .set("b", "100")]),
+    ])
+    try await log.undo(ChangeSelection(3...4))
+    let plan = try log.plan(ChangeSelection(4...5))
+    #expect(plan.lines == [])
+    #expect(plan.doubtfulUndo?.index == 5)
+    #expect(plan.doubtfulUndo?.earlierStart == 3)
+    try await log.undo(ChangeSelection(5...5))
+    #expect(log.contents == "a=110 b=100 c=90")
+  }
+
+  @Test("An undo that one of its keys disproves counts for none of them")
+  func disproved() throws {
+    let log = try KeyLog([
+      Self.filled, CommandBatch([.set("a", "2"), .set("b", "2")]),
+      CommandBatch([.set("b", "3"), .set("c", "3")]),
+      CommandBatch(.set("b", "2"), .set("c", "4"), by: "app", because: "undo of entry 4"),
+    ])
+    #expect(try log.plan(ChangeSelection(3...4)).doubtfulUndo?.index == 5)
+    #expect(try log.plan(ChangeSelection(3...4)).lines == [])
+  }
+
+  @Test("An undo of one author claims no entry of another between his own")
+  func otherAuthor() async throws {
+    var log = try KeyLog([
+      Self.filled, CommandBatch(.set("a", "2"), by: "bug"), CommandBatch(.set("b", "2"), by: "app"),
+      CommandBatch(.set("b", "3"), by: "bug"),
+    ])
+    try await log.undo(ChangeSelection(by: "bug"))
+    #expect(try log.plan(ChangeSelection(by: "app")).lines == ["b=1 if 6"])
+  }
+
+  @Test("A key that was made permanent gets its old deadline, also one that has passed")
+  func lostExpiry() async throws {
+    var log = try KeyLog([CommandBatch(.set("a", "1", until: 50)), CommandBatch(.set("a", "2"))])
+    try await log.undo(ChangeSelection(3...3))
+    #expect(log.state.snapshot.metadata([0x61])?.expiry?.deadline ?? .epoch <= Workshop.time(50))
+    #expect(log.contents != "a=2")
+    #expect(try log.plan(ChangeSelection(3...3)).lines == [])
+  }
+
+  @Test("A transaction that has changed the catalog is named with its command")
+  func catalog() throws {
+    let role = Command.upsertRole(ClusterRoleDescriptor(name: "anna"))
+    let plan = try KeyLog([CommandBatch([.set("a", "1"), role])]).plan(ChangeSelection(2...2))
+    #expect(plan.catalogChanges.map(\.command) == [role])
+  }
+
   @Test("A write that only claims to be an undo is newer work")
   func forged() throws {
     let log = try KeyLog([

@@ -55,13 +55,13 @@ struct TogetherModel {
   }
 
   /// Takes a whole change back, unless a later one that is still in force has written a key of it,
-  /// or an old value would be overdue.
+  /// or a key is gone whose old value would be overdue.
   mutating func undo(changeAt place: Int, now: WallTime) {
     let change = changes[place]
     let isWrittenSince = changes[(place + 1)...].contains { later in
       !later.isUndone && later.before.keys.contains(where: change.before.keys.contains)
     }
-    let isOverdue = change.before.values.contains { $0?.deadline ?? .last <= now }
+    let isOverdue = change.before.contains { entries[$0] == nil && $1?.deadline ?? .last <= now }
     // An undo that would change nothing writes nothing, so its change stays in force.
     let isIdle = change.amount == 0 && change.before.allSatisfy { entries[$0] == $1 }
     guard !change.isUndone, !isWrittenSince, !isOverdue, !isIdle else { return }

@@ -9,6 +9,8 @@ extension TogetherRun {
     [
       .init("an undo", 16, undoOne), .init("an undo of many", 3, undoMany),
       .init("an undo of money that was passed on", 3, undoPassedOn),
+      .init("20 overlapping undos", 3, undoOverlapping),
+      .init("an undo beside writers", 4, undoBesideWriters),
       .init("the history", 2, readHistory), .init("a watch", 5, watch),
       .init("a restart", 4, restart), .init("a crash", 4, crash), .init("a full disk", 4, fillDisk),
       .init("a compaction", 2, compact), .init("a backup", 3, { _ = try await self.backUp() }),
@@ -51,16 +53,63 @@ extension TogetherRun {
     guard !indexes.isEmpty else { return }
     let ends = [pick(indexes), pick(indexes)].sorted()
     try await undo(ends[0]...ends[1], under: prefix)
-    let stored = try await storedEntries()
-    model.entries = model.entries.filter { !$0.key.hasPrefix(prefix) }
-      .merging(stored.filter { $0.key.hasPrefix(prefix) }) { $1 }
-    try checkInvariants()
+    try await adoptKeys(under: prefix)
     try await undo(ends[0]...ends[1], under: prefix)
     try await compare()
     model.forgetChanges()
   }
 
+  /// Each selects some transactions, and some of the undos before it.
+  private func undoOverlapping() async throws {
+    let prefix = pick(["account/", "account/", "fs/"])
+    var indexes: [LogIndex] = []
+    for _ in 0..<2 + below(2) {
+      if prefix == "fs/" { try await createFile() } else { try await transfer() }
+      indexes.append(store.state.applied)
+    }
+    for _ in 0..<20 {
+      let ends = [pick(indexes), pick(indexes)].sorted()
+      try await undo(ends[0]...ends[1], under: prefix)
+      if store.state.applied > indexes[indexes.count - 1] { indexes.append(store.state.applied) }
+      try await adoptKeys(under: prefix)
+    }
+    model.forgetChanges()
+  }
+
+  /// Between the plan and its commit, others add to the counter, and one may also put it.
+  private func undoBesideWriters() async throws {
+    try await createFile()
+    let place = model.changes.count - 1
+    let index = model.changes[place].index
+    let plan = try await plan(of: index...index, under: "fs/")
+    let isPut = below(2) == 0
+    try await createFile()
+    if isPut {
+      let count = model.entries[TogetherModel.fileCount]?.value ?? 0
+      try await plane.put(count, at: TogetherModel.fileCount, in: Self.everything)
+    }
+    let failure = await failure { try await plan.write(to: plane) }
+    try require(failure != nil, equals: isPut, "whether the undo fails (\(failure as Any))")
+    if isPut { model.forgetChanges() } else { model.undo(changeAt: place, now: now) }
+    try await compare()
+  }
+
+  private func adoptKeys(under prefix: String) async throws {
+    let stored = try await storedEntries()
+    model.entries = model.entries.filter { !$0.key.hasPrefix(prefix) }
+      .merging(stored.filter { $0.key.hasPrefix(prefix) }) { $1 }
+    try checkInvariants()
+  }
+
   private func undo(_ entries: ClosedRange<LogIndex>, under prefix: String) async throws {
+    let plan = try await plan(of: entries, under: prefix)
+    guard plan.partial.isEmpty else { return }
+    try await plan.write(to: plane, because: below(2) == 0 ? nil : "a ticket")
+  }
+
+  private func plan(
+    of entries: ClosedRange<LogIndex>, under prefix: String
+  ) async throws -> UndoPlan {
     let selection = ChangeSelection(
       from: .index(entries.lowerBound), through: .index(entries.upperBound))
     let changes = try SelectedChanges(
@@ -68,8 +117,7 @@ extension TogetherRun {
     let plan = try await UndoPlan(of: changes, on: plane)
     note(
       "\(entries) under \(prefix), splitting \(plan.partial), skipping \(plan.skips.map(\.reason))")
-    guard plan.partial.isEmpty else { return }
-    try await plan.write(to: plane, because: below(2) == 0 ? nil : "a ticket")
+    return plan
   }
 
   private func range(under prefix: String) -> MetadataRange {

@@ -106,7 +106,7 @@ extension TogetherRun {
     model.commit(writes, under: "account/", at: index ?? .zero)
   }
 
-  private func createFile() async throws {
+  func createFile() async throws {
     let (id, index) = try await plane.atomicallyWithIndex { edit in
       let id = try await edit.next(Self.ids)
       try edit.put(1, at: "fs/file/\(id)", in: Self.everything)

@@ -82,7 +82,7 @@ package struct KeyImport {
     try await plane.writeBatches(ofCounts: batches.map(\.count), growth: growth, progress: progress)
     { [database] in
       batches[$0].map { write($0).command(in: database) }
-    } send: { _, commands throws(ClusterError) in
+    } send: { _, commands in
       _ = try await plane.propose(CommandBatch(commands))
     }
   }

@@ -78,7 +78,7 @@ extension CommandProposer {
   nonisolated(nonsending) func writeBatches(
     ofCounts counts: [Int], growth: Int, progress: WriteProgress,
     commands: @escaping @Sendable (Int) -> [Command],
-    send: nonisolated(nonsending) (Int, [Command]) async throws(ClusterError) -> Void
+    send: nonisolated(nonsending) (Int, [Command]) async throws -> Void
   ) async throws {
     guard !counts.isEmpty else { return }
     // A single batch is refused as a whole.
@@ -89,7 +89,7 @@ extension CommandProposer {
     for place in counts.indices {
       let isLast = place + 1 == counts.count
       async let next = isLast ? [] : commands(place + 1)
-      do { try await send(place, batch) } catch var error {
+      do { try await send(place, batch) } catch var error as ClusterError {
         if counts.count > 1, Refusals.duplicate ~= error {
           error = .other(
             sqlState: error.sqlState,

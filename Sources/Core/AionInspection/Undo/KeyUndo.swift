@@ -65,12 +65,15 @@ struct KeyUndo: Sendable {
     if !reversal.additions.isEmpty {
       guard let sum = difference(from: entry) else { return .skip(.outOfBounds) }
       entry?.value = sum.json
+      if reversal.expiringAddition != nil { entry?.expiry = nil }
     }
     guard !Self.isAlike(entry, present) else { return .restore(entry) }
     if entry?.expiry?.needsRenewal == true || present?.expiry?.needsRenewal == true {
       return .skip(.held)
     }
-    return entry?.expiry?.deadline ?? .last <= now ? .skip(.overdue) : .restore(entry)
+    // A key that exists gets an overdue deadline too, so that the store's clock expires it.
+    let isOverdue = present == nil && entry?.expiry?.deadline ?? .last <= now
+    return isOverdue ? .skip(.overdue) : .restore(entry)
   }
 
   /// Others may have added since the end of the log. Another expiry means another counter.
@@ -83,7 +86,7 @@ struct KeyUndo: Sendable {
   /// The value without the additions; nil if that would pass a bound, or needs more than 64 bits.
   private func difference(from entry: MetadataEntry?) -> Int? {
     guard let value = entry.flatMap({ Int(json: $0.value) }),
-      let amount = Int(exactly: reversal.additions.reduce(Int128(0)) { $0 - Int128($1.amount) }),
+      let amount = Int(exactly: -reversal.sumOfAdditions),
       case (let sum, false) = value.addingReportingOverflow(amount)
     else { return nil }
     return reversal.bounds.allow(amount, leadingTo: sum) ? sum : nil

@@ -8,8 +8,7 @@ struct UndoBatch: Sendable {
     let key: Int
     let amount: Int
     let bounds: CounterBounds
-    /// Whether no put or deletion of this batch makes it happen once.
-    let expectsIndex: Bool
+    let removesExpiry: Bool
   }
 
   /// The places of the keys that it puts or deletes. It also writes those that have their old
@@ -68,16 +67,14 @@ struct UndoBatch: Sendable {
 
   /// - Parameter rest: What this batch and the later ones add to each counter.
   private mutating func add(from rest: inout [Int: Int128], _ all: [KeyUndo]) {
-    let unguarded = units.filter { unit in
-      unit.keys.allSatisfy { all[$0].present == nil && !all[$0].changesEntry }
-    }.amounts
+    let permanent = units.permanentCounters
     for (key, amount) in units.amounts.sorted(by: { $0.key < $1.key }) {
       rest[key, default: 0] -= amount
       additions.append(
         Addition(
           key: key, amount: Int(clamping: amount),
           bounds: all[key].reversal.bounds.widened(by: rest[key] ?? 0),
-          expectsIndex: unguarded[key] != nil))
+          removesExpiry: permanent.contains(key)))
     }
   }
 }

@@ -1,14 +1,20 @@
-import AionModel
+package import AionModel
 package import AionPlane
 
+/// An undo has subtracted from a busy counter, and cannot show that only additions came before.
+package struct UncertainSubtraction: Error {
+  /// The entry of the undo.
+  package let index: LogIndex
+  package let counters: [MetadataKey]
+}
+
 extension UndoPlan {
-  /// How often a batch is tried while others add to a counter whose index it expects.
-  private static var attempts: Int { 100 }
+  /// After so many attempts that additions have defeated, a batch expects no index of a counter.
+  private static var strictAttempts: Int { 8 }
+  /// The removal of an expiry is a put, which must always expect its index.
+  private static var attempts: Int { 200 }
 
-  /// The index of a counter, in a state up to which only additions have come after the plan.
-  private typealias Indexes = [Int: LogIndex]
-
-  /// - Throws: The store's error if nothing was written, else `PartialWrite`.
+  /// - Throws: The store's error if nothing was written; `UncertainSubtraction`; `PartialWrite`.
   nonisolated(nonsending) package func write(
     to plane: any CommandProposer, because reason: String? = nil,
     progress: WriteProgress = { _, _ in }
@@ -22,103 +28,64 @@ extension UndoPlan {
     }
     var counts = batches.map { $0.keys.count { keys[$0].changesEntry } }
     for place in lastBatches.values { counts[place] += 1 }
+    var watch = CounterWatch(of: self)
     try await plane.writeBatches(ofCounts: counts, growth: size.growth, progress: progress) {
       batches[$0].keys.map { keys[$0].write.command(in: range.database) }
-    } send: { place, commands throws(ClusterError) in
-      try await send(batches[place], with: commands, to: plane, because: reason)
+    } send: { place, commands in
+      try await send(batches[place], with: commands, to: plane, because: reason, &watch)
     }
   }
 
   nonisolated(nonsending) private func send(
     _ batch: UndoBatch, with writes: [Command], to plane: any CommandProposer,
-    because reason: String?
-  ) async throws(ClusterError) {
+    because reason: String?, _ watch: inout CounterWatch
+  ) async throws {
     var entries = batch.entries
     entries.reason = reason
-    var indexes = Indexes()
-    for addition in batch.additions where addition.expectsIndex {
-      indexes[addition.key] = keys[addition.key].timeline.last?.index ?? .zero
-    }
-    var checked = end
-    for attemptsLeft in (0..<Self.attempts).reversed() {
-      let mayRepeat = try await catchUp(&indexes, after: &checked, with: entries, on: plane)
-      let commands = writes + batch.additions.flatMap { self.commands(of: $0, at: indexes[$0.key]) }
-      let outcome = await plane.writing(because: entries.cause) {
-        () async -> Result<Applied, ClusterError> in
-        do throws(ClusterError) {
-          return .success(try await plane.propose(CommandBatch(commands)))
-        } catch { return .failure(error) }
+    let counters = batch.additions.map { keys[$0.key].key }
+    for attempt in 1...Self.attempts {
+      let onlyAdds = try await counters.isEmpty ? false : watch.catchUp(counters, on: plane)
+      let isStrict = attempt <= Self.strictAttempts || !onlyAdds
+      let commands =
+        writes + batch.additions.flatMap { self.commands(of: $0, watch, isStrict: isStrict) }
+      let index: LogIndex
+      do {
+        index = try await plane.writing(because: entries.cause) {
+          try await plane.propose(CommandBatch(commands)).index
+        }
+      } catch {
+        guard case Refusals.conditionFailed = error, onlyAdds, attempt < Self.attempts else {
+          throw error
+        }
+        continue
       }
-      guard case .failure(let refusal) = outcome else { return }
-      guard case Refusals.conditionFailed = refusal, mayRepeat, attemptsLeft > 0 else {
-        throw refusal
-      }
+      let amounts = Array(zip(counters, batch.additions.map(\.amount)))
+      watch.noteOwn(index, adding: isStrict ? amounts : [])
+      if isStrict { return }
+      if await watch.hasOnlyAdditions(to: counters, through: index, on: plane) { return }
+      throw UncertainSubtraction(index: index, counters: counters)
     }
   }
 
-  /// An addition must not create a counter that is gone by now.
-  private func commands(of addition: UndoBatch.Addition, at index: LogIndex?) -> [Command] {
-    let (key, id) = (keys[addition.key].key.bytes, range.database)
-    return [
-      .check(
-        index.map { .metadata(key, in: id, hasIndex: $0) }
-          ?? .existence(of: keys[addition.key].key)),
+  private func commands(
+    of addition: UndoBatch.Addition, _ watch: CounterWatch, isStrict: Bool
+  ) -> [Command] {
+    let key = keys[addition.key].key
+    let (index, value) = watch.expected[key] ?? (.zero, 0)
+    // Even without an index, the addition must not create a counter that is gone by now.
+    let condition: StateCondition =
+      isStrict || addition.removesExpiry
+      ? .metadata(key.bytes, in: key.database, hasIndex: index) : .existence(of: key)
+    let commands: [Command] = [
+      .check(condition),
       .addToMetadata(
-        key, amount: addition.amount, in: id, atLeast: addition.bounds.least,
+        key.bytes, amount: addition.amount, in: key.database, atLeast: addition.bounds.least,
         atMost: addition.bounds.most),
     ]
-  }
-
-  /// Moves the expected indexes past the additions that have come since the plan was made.
-  /// Otherwise a counter that is in use could never be corrected.
-  ///
-  /// - Returns: Whether a further call may move them again. It is false if anything else has
-  ///   happened to a counter, such as a put, or another undo of the same entries.
-  nonisolated(nonsending) private func catchUp(
-    _ indexes: inout Indexes, after checked: inout LogIndex, with entries: UndoneEntries,
-    on plane: any CommandProposer
-  ) async throws(ClusterError) -> Bool {
-    guard !indexes.isEmpty, let source = plane.changeSource else { return false }
-    let places = Array(indexes.keys)
-    let present = try await plane.entries(at: places.map { keys[$0].key.bytes }, in: range.database)
-    guard present.count == places.count else { return false }
-    guard let newest = present.values.map(\.index).max(), newest > checked else { return true }
-    let counters = Set(places.map { keys[$0].key })
-    let bytes = counters.map(\.bytes)
-    let prefix = bytes.reduce(bytes[0]) { $0.sharedPrefix(with: $1) }
-    let filter = ChangeFilter.metadata(prefix: prefix, in: range.database)
-    var changes = source.changes(from: checked.next, matching: filter).makeAsyncIterator()
-    var reached = checked
-    while reached < newest {
-      // The member may no longer keep the changes, and the role keys may not read whole batches.
-      guard let change = try? await changes.next(), change.onlyAdds(to: counters, without: entries)
-      else { return false }
-      reached = change.index
-    }
-    checked = newest
-    for (number, entry) in present { indexes[places[number]] = entry.index }
-    return true
-  }
-}
-
-extension Change {
-  fileprivate func onlyAdds(to counters: Set<MetadataKey>, without entries: UndoneEntries) -> Bool {
-    guard case .success = outcome else { return true }
-    let isSameUndo = UndoneEntries(cause: batch.origin?.cause)?.overlaps(entries) == true
-    return batch.commands.allSatisfy { command in
-      switch command.keys {
-      case .writes(.add(let addition)): !isSameUndo || !counters.contains(addition.key)
-      case .writes(let write):
-        if case .key(let key) = write.span {
-          !counters.contains(key)
-        } else {
-          !counters.contains(where: write.span.contains)
-        }
-      case .bookkeeping, .catalog, .reads, .drawsNumbers, .changesIndex, .dropsDatabase,
-        .undropsDatabase,
-        .purgesDatabase:
-        true
-      }
-    }
+    guard addition.removesExpiry else { return commands }
+    // The addition refuses the batch if the sum overflows, or passes a bound.
+    return commands + [
+      .putMetadata(key.bytes, value: (value &+ addition.amount).json, in: key.database)
+    ]
   }
 }

@@ -9,14 +9,14 @@ package import AionPlane
 /// stay.
 ///
 /// Each batch records which entries it takes back. So a plan that is made again after an
-/// interruption has only the rest.
+/// interruption has only the rest. If such a record cannot be checked, the plan is empty.
 package struct UndoPlan: Sendable {
   package enum Reason: String, CaseIterable, Sendable {
     /// Another change has come after the selected ones.
     case writtenSince = "written since"
     /// It is a lock, or a key that a program renews. It would come back without its owner.
     case held
-    /// Its deadline has passed, so it would be gone by now.
+    /// It is gone, and its old deadline has passed too.
     case overdue
     /// A counter would pass a bound that a later addition has named.
     case outOfBounds = "out of bounds"
@@ -35,6 +35,8 @@ package struct UndoPlan: Sendable {
     package let step: Step
     /// The index of the present entry; zero if there is none.
     package let index: LogIndex
+    /// Whether a counter also loses the expiry that an undone addition has given it.
+    package let removesExpiry: Bool
   }
 
   /// In the order of their keys.
@@ -44,6 +46,9 @@ package struct UndoPlan: Sendable {
   package var unchanged: Int { keys.count - writes.count - skips.count }
   /// The transactions of which only some writes would be taken back, in ascending order.
   package private(set) var partial: [LogIndex] = []
+  /// Those of `partial` that have also changed the catalog, each with its first such command.
+  package private(set) var catalogChanges: [(entry: LogIndex, command: Command)] = []
+  package let doubtfulUndo: SelectedChanges.DoubtfulUndo?
 
   let range: MetadataRange
   /// The last entry of the log that the plan has read.
@@ -61,7 +66,8 @@ package struct UndoPlan: Sendable {
   /// - Parameter present: The present entries of `changes.keys`, by their bytes.
   package init(of changes: SelectedChanges, present: [[UInt8]: MetadataEntry], now: WallTime) {
     (range, end) = (changes.range, changes.end)
-    keys = changes.timelines.sorted { $0.key < $1.key }.map {
+    doubtfulUndo = changes.doubtfulUndo
+    keys = (doubtfulUndo == nil ? changes.timelines : [:]).sorted { $0.key < $1.key }.map {
       KeyUndo(of: $0, $1, present: present[$0.bytes], now: now)
     }
     let skipped = Set(keys.flatMap(\.left)).intersection(changes.transactions)
@@ -73,10 +79,13 @@ package struct UndoPlan: Sendable {
     partial = changes.beyondReach.union(keys.flatMap(\.left)).intersection(changes.transactions)
       .intersection(units.lazy.flatMap { [keys] in $0.entries(of: keys) }).sorted()
     batches = UndoBatch.all(of: units, keys)
-    listSteps(adding: units.amounts)
+    catalogChanges = partial.compactMap { entry in
+      changes.catalogCommands[entry].map { (entry, $0) }
+    }
+    listSteps(adding: units.amounts, permanent: units.permanentCounters)
   }
 
-  private mutating func listSteps(adding amounts: [Int: Int128]) {
+  private mutating func listSteps(adding amounts: [Int: Int128], permanent: Set<Int>) {
     for (place, key) in keys.enumerated() {
       let step: Write.Step
       switch key.step {
@@ -91,7 +100,10 @@ package struct UndoPlan: Sendable {
         guard let amount = amounts[place] else { continue }
         step = .add(Int(clamping: amount))
       }
-      writes.append(Write(key: key.key, step: step, index: key.present?.index ?? .zero))
+      writes.append(
+        Write(
+          key: key.key, step: step, index: key.present?.index ?? .zero,
+          removesExpiry: permanent.contains(place)))
     }
   }
 }

@@ -11,6 +11,7 @@ struct UndoUnit: Sendable {
     let key: Int
     let entry: LogIndex
     let amount: Int
+    let removesExpiry: Bool
   }
 
   /// The places of the keys that it puts or deletes.
@@ -43,12 +44,16 @@ struct UndoUnit: Sendable {
       case .subtract:
         for (entry, amount) in key.reversal.additions {
           let place = place(ofEntry: entry)
-          units[place].subtractions.append(Subtraction(key: number, entry: entry, amount: amount))
+          units[place].subtractions.append(
+            Subtraction(
+              key: number, entry: entry, amount: amount,
+              removesExpiry: entry == key.reversal.expiringAddition))
         }
       }
     }
     return units.filter { unit in
       unit.keys.contains { keys[$0].changesEntry } || [unit].amounts.values.contains { $0 != 0 }
+        || unit.subtractions.contains(where: \.removesExpiry)
     }
   }
 
@@ -57,26 +62,36 @@ struct UndoUnit: Sendable {
     keys.flatMap { all[$0].reversal.entries } + subtractions.map(\.entry)
   }
 
-  /// For a unit that is too large for a batch; nil for a single write. The subtractions go last, so
-  /// that an undo which stops halfway still has keys to make them happen once.
+  /// For a unit that is too large for a batch; nil for a single write. A half that has a
+  /// counter names no entry whose addition is in another half.
   var halves: (UndoUnit, UndoUnit)? {
+    if !keys.isEmpty, !subtractions.isEmpty {
+      return (UndoUnit(keys: keys), UndoUnit(subtractions: subtractions))
+    }
     if keys.count > 1 {
       let middle = keys.count / 2
-      return (
-        UndoUnit(keys: Array(keys[..<middle])),
-        UndoUnit(keys: Array(keys[middle...]), subtractions: subtractions)
-      )
+      return (UndoUnit(keys: Array(keys[..<middle])), UndoUnit(keys: Array(keys[middle...])))
     }
-    guard subtractions.count > 1 else { return nil }
-    let middle = subtractions.count / 2
+    let entries = Set(subtractions.map(\.entry)).sorted()
+    let counters = Set(subtractions.map(\.key)).sorted()
+    guard entries.count > 1 || counters.count > 1 else { return nil }
+    func isFirst(_ one: Subtraction) -> Bool {
+      entries.count > 1
+        ? one.entry < entries[entries.count / 2] : one.key < counters[counters.count / 2]
+    }
     return (
-      UndoUnit(subtractions: Array(subtractions[..<middle])),
-      UndoUnit(keys: keys, subtractions: Array(subtractions[middle...]))
+      UndoUnit(subtractions: subtractions.filter(isFirst)),
+      UndoUnit(subtractions: subtractions.filter { !isFirst($0) })
     )
   }
 }
 
 extension [UndoUnit] {
+  /// The places of the counters whose expiry they remove.
+  var permanentCounters: Set<Int> {
+    Set(lazy.flatMap(\.subtractions).filter(\.removesExpiry).map(\.key))
+  }
+
   /// What they add to each counter, by its place.
   var amounts: [Int: Int128] {
     var amounts: [Int: Int128] = [:]

@@ -45,7 +45,6 @@ struct UndoneEntries: Sendable {
   var first: LogIndex { LogIndex(indexes.ranges.first?.lowerBound ?? 0) }
 
   func contains(_ index: LogIndex) -> Bool { indexes.contains(index.rawValue) }
-  func overlaps(_ other: UndoneEntries) -> Bool { !indexes.isDisjoint(other.indexes) }
 
   var cause: String { words(of: Array(indexes.ranges)) }
 

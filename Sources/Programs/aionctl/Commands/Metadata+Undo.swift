@@ -27,7 +27,8 @@ extension Metadata {
           written since: it was put or deleted after the mistake, even if it has its
             old value again, or has expired. A write that was undone does not count.
           held: it is a lock, or is kept by renewals, and would have no owner.
-          overdue: its old deadline has passed, by the clock of this machine.
+          overdue: it is gone, and its old deadline has passed too, by the clock of
+            this machine.
           out of bounds: it is a counter that would pass the atLeast or atMost of a
             later addition.
           transaction skipped: it is a counter, and all other keys of the
@@ -37,12 +38,19 @@ extension Metadata {
         nothing without --partial. That happens if one of its keys is skipped, or if it has also \
         written outside the prefix or changed the catalog.
 
-        An expiry belongs to the write that set it. So if a put had a wrong TTL and the key has \
+        An earlier undo counts for all its keys or for none. If it has undone some of the selected \
+        entries together with earlier ones, the undo names it, and writes nothing.
+
+        An old value comes back with its old deadline, even one that has passed. The undo of an \
+        addition removes the expiry that it set, unless a later addition has a TTL too. An expiry \
+        belongs to the write that set it. So if a put had a wrong TTL and the key has \
         expired, the undo of that put restores the earlier value. If a wrong clock has expired \
         keys early, correct the clock, and undo those entries with --change expired.
 
         If a program writes one of the keys while you read the plan, the batch fails; run the \
-        command again. Programs may go on adding to counters.
+        command again. Programs may go on adding to counters. The undo subtracts from a very busy \
+        counter first, and then reads the changes before that. If one was no addition, it says so, \
+        and the exit code is 5.
 
         A large undo takes several batches of up to 4 MiB and 8,192 keys. Transactions that share \
         keys go into one batch if they fit. If the undo stops halfway, the exit code is 5, and a \
@@ -150,6 +158,7 @@ extension Metadata {
             + "aionlog history --summary shows what it has")
       }
       let plan = try await UndoPlan(of: changes, on: plane)
+      if let earlier = plan.doubtfulUndo { throw earlier.refusal }
       let isTable = store.printing.format == .table
       let report = UndoReport(plan: plan, isTable: isTable, isWhole: dryRun || !isTable)
       store.printing.print(report.sheet)
@@ -180,9 +189,9 @@ extension Metadata {
 
     private func confirm(_ plan: UndoPlan) throws {
       guard plan.partial.isEmpty || partial else {
-        Message.print(
-          "aionctl: nothing was changed; widen the prefix or the range of entries, or add --partial"
-        )
+        for line in UndoReport(plan: plan, isTable: true, isWhole: false).adviceOnPartial {
+          Message.print("aionctl: \(line)")
+        }
         throw ExitCode(1)
       }
       guard !yes, !(Question.isPossible && Question.ask("Go on?")) else { return }
@@ -196,6 +205,12 @@ extension Metadata {
         try await Metadata.reportingProgress {
           try await plan.write(to: plane, because: store.connection.because, progress: $0)
         }
+      } catch let uncertain as UncertainSubtraction {
+        let names = uncertain.counters.prefix(10).map(\.bytes.escaped).joined(separator: ", ")
+        throw ExitCode.doneInPart(
+          "entry \(uncertain.index) has subtracted from \(names), but not only additions may have "
+            + "come before it, so a counter may be wrong. Check it with aionlog history; to take "
+            + "that entry back, undo --from \(uncertain.index) --to \(uncertain.index)")
       } catch let refusal as ClusterError {
         switch refusal {
         case Refusals.changedSince, Refusals.conditionFailed, Refusals.boundPassed:

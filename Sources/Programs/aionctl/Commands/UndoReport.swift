@@ -23,7 +23,8 @@ struct UndoReport {
         }
       sheet.add(
         .text(step), .text(write.key.bytes.escaped), .number(write.index.rawValue),
-        .init(isTable ? value?.cut(to: ByteCount(60)) : value), .none)
+        .init(isTable ? value?.cut(to: ByteCount(60)) : value),
+        write.removesExpiry ? "and remove its expiry" : .none)
     }
     for (key, reason) in plan.skips.prefix(isWhole ? .max : Self.shown.skips) {
       sheet.add("skip", .text(key.bytes.escaped), .none, .none, .text(reason.rawValue))
@@ -46,6 +47,20 @@ struct UndoReport {
       "warning: it takes back only a part of \(counted(plan.partial.count, "transaction")), at "
         + "index \(list(plan.partial.map(\.description), separator: ", ", isWhole: isWhole))"
     ]
+  }
+
+  /// Why nothing is written without `--partial`, and what to do.
+  var adviceOnPartial: [String] {
+    let ofCatalog = plan.catalogChanges.prefix(Self.shown.names).map { entry, command in
+      "entry \(entry) has also changed the catalog, which an undo cannot take back: "
+        + command.description.cut(to: ByteCount(200))
+        + (command.wayBack.map { "; use \($0)" } ?? "")
+    }
+    let advice =
+      ofCatalog.isEmpty
+      ? "widen the prefix or the range of entries, or add --partial"
+      : "reverse the changes of the catalog yourself, and add --partial for the keys"
+    return ofCatalog + ["nothing was changed; \(advice)"]
   }
 
   private var counts: String {
@@ -72,5 +87,28 @@ struct UndoReport {
     let first = names.prefix(isWhole ? .max : Self.shown.names)
     let rest = names.count > first.count ? ["and \(names.count - first.count) more"] : []
     return (first + rest).joined(separator: separator)
+  }
+}
+
+extension SelectedChanges.DoubtfulUndo {
+  var refusal: ClusterError {
+    let reason =
+      earlierStart.map {
+        "has undone some of these entries together with earlier ones, so it is not known what is "
+          + "left of them; select all that it has undone, with --from \($0)"
+      } ?? "says that it has undone some of these entries, but has written other values; read it "
+      + "with aionlog dump DIR --from \(index) --to \(index), and correct the keys by hand"
+    return .other(sqlState: "55000", message: "nothing was changed: entry \(index) \(reason)")
+  }
+}
+
+extension Command {
+  /// The command of `aionctl` that takes it back.
+  fileprivate var wayBack: String? {
+    switch self {
+    case .dropKeeping(.table, _): "aionctl tables undrop"
+    case .dropKeeping(.database, _), .dropHidingKeys: "aionctl databases undrop"
+    default: nil
+    }
   }
 }
