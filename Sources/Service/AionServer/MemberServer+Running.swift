@@ -58,8 +58,8 @@ extension MemberServer: Service {
   }
 
   /// Waits until the group has a leader, this member has every acknowledged write, and a new or old
-  /// group has its feature level. Founders wait for each other, and a member that has lost its data
-  /// directory waits until it has rejoined.
+  /// group has its feature level. Founders wait for each other, and a member that joins or rejoins
+  /// waits until it votes, as `/readyz` does.
   ///
   /// - Throws: `cancelled`, `closed`; code 58030 if the member's disk has failed, and 57P01 if it
   ///   was removed from its group or could not rejoin it.
@@ -67,7 +67,11 @@ extension MemberServer: Service {
     while !isClosing {
       try fate.check()
       let member = member
-      if !member.isBelowFloor, (try? await member.confirmRead()) != nil { return }
+      if !member.isBelowFloor, (try? await member.confirmRead()) != nil,
+        let health = switchboard.health, health.unreadiness == nil
+      {
+        return
+      }
       guard (try? await Task.sleep(for: .milliseconds(10))) != nil else { throw .cancelled }
     }
     try fate.check()

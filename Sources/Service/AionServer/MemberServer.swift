@@ -70,7 +70,7 @@ public final class MemberServer: Sendable {
         let running = try await RunningMember.start(
           configuration, fate: MemberFate(), logger: logger)
         let server = MemberServer(running, logger: logger)
-        if !running.member.status().isIntroduced {
+        if running.mayBeSuperseded {
           server.state.withLock { $0.rejoining = Task { await server.rejoinIfSuperseded() } }
         }
         return Result<MemberServer, ServerFault>.success(server)
@@ -114,18 +114,21 @@ public final class MemberServer: Sendable {
 // MARK: - Rejoining
 
 extension MemberServer {
-  /// Starts the member again under a new identity, if it has begun as an initial member and its
-  /// cluster turns out to exist.
+  /// Starts the member again under a new identity, if it has bootstrapped a cluster and its former
+  /// one turns out to exist.
   private func rejoinIfSuperseded() async {
     let old = running
-    guard await old.switchboard.superseded?.wait() != nil else { return }
+    guard let caller = await old.switchboard.superseded.wait() else { return }
     logger.warning("the cluster exists, and this member has lost its data directory; it rejoins")
+    let named = (caller.map { [$0] } ?? []) + old.renewal.configuration.namedMembers
     let rejoining = ServerStart.Rejoining(
-      addresses: old.switchboard.book.searched(after: old.renewal.configuration.namedMembers),
+      addresses: old.switchboard.book.searched(after: named),
       advice: "if the initial members have never all met, empty the directories of all of them")
     state.withLock { $0.isRejoining = true }
     // In a task of its own, so that a cancellation does not cut it short.
-    await Task { await old.close() }.value
+    if let fault = await Task(operation: { await old.giveUp(for: caller) }).value {
+      return fate.reject(fault)
+    }
     do throws(ServerFault) {
       let new = try await restart(old.renewal.present, rejoining)
       state.withLock { state in

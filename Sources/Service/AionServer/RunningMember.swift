@@ -17,6 +17,8 @@ final class RunningMember: Sendable {
   let pages: (any Door)?
   let postgres: (any PostgresDoor)?
   let api: (any APIDoor)?
+  /// Whether it may find out that its cluster runs without this directory.
+  let mayBeSuperseded: Bool
   private let loop: ReplicaLoop
   /// Background tasks: promotion to voter, search for the group, upgrades, and the care for nodes
   /// and shards.
@@ -29,6 +31,7 @@ final class RunningMember: Sendable {
     tasks: [Task<Void, Never>], logger: Logger
   ) {
     member = plane
+    mayBeSuperseded = opened.isOnProbation || !plane.status().isIntroduced
     client = opened.switchboard.ownClient(
       of: plane, configuration, at: endpoint.address, logger: logger)
     self.endpoint = endpoint
@@ -50,6 +53,7 @@ final class RunningMember: Sendable {
   private struct Opened {
     var switchboard: Switchboard
     var loop: ReplicaLoop
+    var isOnProbation: Bool
   }
 
   /// - Throws: `ServerFault`; nothing is left running then.
@@ -120,7 +124,7 @@ final class RunningMember: Sendable {
     _ certificate: OwnCertificate?, _ listeners: Listeners, _ fate: MemberFate, _ logger: Logger
   ) async throws(ServerFault) -> RunningMember {
     let start = try await ServerStart(
-      configuration, at: listeners.address.address, rejoining: rejoining, logger: logger,
+      configuration, at: listeners.address, rejoining: rejoining, logger: logger,
       report: listeners.starting.note(waitingBecause:))
     let switchboard = switchboard(for: start, configuration, listeners, fate, logger)
     let loop = ReplicaLoop()
@@ -133,7 +137,9 @@ final class RunningMember: Sendable {
       await loop.close()
       let fault = configuration.fault(ofOpening: error)
       // Backups beside an empty directory forbid only a bootstrap.
-      guard error.isEmptyBesideBackups, configuration.mayRejoin else { throw fault }
+      guard error.isEmptyBesideBackups, configuration.rejoining == .byItsSettings else {
+        throw fault
+      }
       let rejoining = ServerStart.Rejoining(
         addresses: configuration.namedMembers, advice: "\(fault)")
       return try await open(configuration, rejoining, certificate, listeners, fate, logger)
@@ -146,7 +152,8 @@ final class RunningMember: Sendable {
       start.book.save(in: configuration.directory)
     }
     switchboard.reloads.note(certificate?.expiry)
-    let opened = Opened(switchboard: switchboard, loop: loop)
+    let opened = Opened(
+      switchboard: switchboard, loop: loop, isOnProbation: start.bootstrapsUnasked(configuration))
     do throws(ServerFault) {
       if start.hasBegun {
         let isAlone = try await configuration.refuseLoneDirectory(of: plane, at: start.peer.address)
@@ -180,7 +187,7 @@ final class RunningMember: Sendable {
       outerFacts: { [weak api = listeners.api, zone = configuration.zone] in
         MemberFacts(zone: zone, nodeExpiries: api?.nodeExpiries ?? [:])
       },
-      watcherLimit: configuration.watchers, fate: fate, mayRejoin: configuration.mayRejoin,
+      watcherLimit: configuration.watchers, fate: fate, rejoining: configuration.rejoining,
       logger: logger)
   }
 
@@ -226,6 +233,10 @@ final class RunningMember: Sendable {
       opened, configuration, plane: plane, endpoint: endpoint, listeners,
       tasks: [
         Task { await founding?.run() },
+        Task {
+          await switchboard.formerCluster.run(
+            for: switchboard, isOnProbation: opened.isOnProbation, limits: configuration.limits)
+        },
         Task { if await configuration.isFoundingOver(for: plane) { switchboard.supersede() } },
         search, upgrade, Task { await promotion.run() },
         Task { await switchboard.watch.run(on: switchboard) },

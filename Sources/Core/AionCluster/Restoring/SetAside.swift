@@ -30,7 +30,7 @@ package struct SetAside: Sendable {
     let stems = [
       "identity", "group", "log", "snapshots", spareSnapshotName, LogReach.fileName,
       "accepted-loss", "interim-snapshot", "peers", "followers", "last-backup",
-      StagedLearners.fileName, SavedBackups.fileName, Restoration.originName,
+      StagedLearners.fileName, SavedBackups.fileName, Restoration.originName, StopNote.fileName,
     ]
     return name.hasPrefix("mark-") || name == Restoration.folderName
       || stems.contains { stem in

@@ -13,6 +13,10 @@ package struct Newcomer: Hashable, Sendable {
   /// member on purpose, so its list of initial members never adds it again.
   package var onlyReplaces = false
 
+  /// In the refusal of a process whose namesake still answers. Leaders of every release since 0.9.0
+  /// send these words, and a refusal has no code on the wire.
+  package static let twinWords = "so two processes have its name and address"
+
   package init(name: String, address: String, knownLevel: FeatureLevel = .newest) {
     self.name = name
     self.address = address

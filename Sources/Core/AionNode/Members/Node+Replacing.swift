@@ -33,7 +33,7 @@ extension Node {
     guard !hasAnswered(former, inLast: ticks - raft.electionTicks / 2) else {
       throw .other(
         sqlState: "42710",  // duplicate_object
-        message: "\(name(of: former)) still answers, so two processes have its name and address; "
+        message: "\(name(of: former)) still answers, \(Newcomer.twinWords); "
           + "stop one, or give this one its own name and address")
     }
     if let obstacle = obstacle(toReplacing: former, askedAgo: ticks) {

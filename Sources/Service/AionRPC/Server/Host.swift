@@ -11,6 +11,12 @@ package protocol RequestHost: Sendable {
   /// The same process as other members see it; nil: it is no member, and refuses theirs.
   var replicaHost: (any Host)? { get }
 
+  /// False while the process only listens for members. It then hangs up on every caller, as if it
+  /// had not started.
+  var answersCallers: Bool { get }
+
+  /// A caller with a member's credential has said hello, whatever its cluster is.
+  func called(_ call: MemberCall)
   /// A caller was refused, or its connection ended before it was accepted: why, and from where.
   func turnedAway(_ end: ConnectionEnd, from address: String)
   /// Works on a client's request; runs in a task of its own, which is cancelled when the client
@@ -65,6 +71,9 @@ package protocol Host: RequestHost {
 extension RequestHost {
   /// By default this is ignored.
   package func turnedAway(_ end: ConnectionEnd, from address: String) {}
+
+  package var answersCallers: Bool { true }
+  package func called(_ call: MemberCall) {}
 
   package var servesOnEventLoops: Bool { false }
 

@@ -73,6 +73,8 @@ final class HostConversation: Conversation {
   }
 
   private func answer(_ hello: Hello, from end: OtherEnd, on connection: Connection) {
+    if let call = call(in: hello, from: end, on: connection) { host.called(call) }
+    guard host.answersCallers else { return connection.close(because: .closed) }
     do throws(HelloRefusal) {
       let admitted = try admit(hello, from: end, on: connection)
       connections.setReview(of: connection.channel, admitted.review)
@@ -98,6 +100,24 @@ final class HostConversation: Conversation {
       _ = connection.outbox.send(Frame(.refusal, payload: error.encoded()))
       connection.close(because: .closed)
     }
+  }
+
+  /// Nil unless the caller has a member's credential.
+  private func call(in hello: Hello, from end: OtherEnd, on connection: Connection) -> MemberCall? {
+    guard case .replica(let peer, .messages) = hello.caller,
+      case .replica(let addressee)? = hello.addressee,
+      keyring.policy.accepts(memberToken: hello.memberToken),
+      (try? credentials(of: hello, from: end, on: connection).rights(under: keyring.current)) != nil
+    else { return nil }
+    return MemberCall(caller: peer, cluster: hello.cluster, addressee: addressee)
+  }
+
+  private func credentials(
+    of hello: Hello, from end: OtherEnd, on connection: Connection
+  ) -> Credentials {
+    Credentials(
+      caller: hello.caller, certificate: connection.peerCertificate, authorities: authorities,
+      end: end)
   }
 
   private func accept(_ admitted: Admitted, on connection: Connection) {
@@ -170,9 +190,7 @@ final class HostConversation: Conversation {
       throw .cluster(asked: asked, found: host.cluster)
     }
     try checkAddressee(of: hello)
-    let credentials = Credentials(
-      caller: hello.caller, certificate: connection.peerCertificate, authorities: authorities,
-      end: end)
+    let credentials = credentials(of: hello, from: end, on: connection)
     let rights = try credentials.rights(under: keyring.current)
     if let refusal = hello.refusalOfToken(by: host, keyring.policy) { throw refusal }
     guard rights.keys == nil || host.replicaHost != nil else {

@@ -35,6 +35,23 @@ package final class ReservedAddress: Sendable {
     }
   }
 
+  private init(_ address: Address, socket: CInt) {
+    self.address = address
+    self.socket = Mutex(socket)
+  }
+
+  /// Another descriptor of the same socket, which a listener may close.
+  func duplicate() throws(ListenFault) -> ReservedAddress {
+    let copy = socket.withLock { fcntl($0 ?? -1, F_DUPFD_CLOEXEC, 0) }
+    guard copy >= 0 else {
+      throw .bind(address, systemReason(of: IOError(errnoCode: errno, reason: "fcntl")))
+    }
+    return ReservedAddress(address, socket: copy)
+  }
+
+  /// Refuses connections again. Where the system cannot do that, they wait for the next listener.
+  func stopListening() { socket.withLock { _ = shutdown($0 ?? -1, CInt(SHUT_RD)) } }
+
   deinit { if let socket = take() { _ = close(socket) } }
 
   /// The socket, to listen on.

@@ -5,6 +5,12 @@ import AionNode
 package import AionRPC
 package import Logging
 
+#if canImport(FoundationEssentials)
+  import FoundationEssentials
+#else
+  import Foundation
+#endif
+
 /// Fills a data directory, once, so that its member then starts with its usual settings. It
 /// ignores `mustExist`, which guards only the ordinary start of a member.
 package struct Preparation: Sendable {
@@ -113,9 +119,18 @@ package struct Preparation: Sendable {
     var restoration = Restoration(path: configuration.directory, identity: identity)
     restoration.trustsClock = configuration.trustsClock
     restoration.setAside = request
-    do throws(ClusterError) { return try run(restoration) } catch {
+    do throws(ClusterError) {
+      let report = try run(restoration)
+      removeStopNote()
+      return report
+    } catch {
       throw .configuration("nothing was restored: \(error)")
     }
+  }
+
+  /// If that fails, the next start shows the note, which names its file.
+  private func removeStopNote() {
+    try? FileManager.default.removeItem(atPath: StopNote(in: configuration.directory).path)
   }
 
   private func checkTarget() throws(ServerFault) {
@@ -140,6 +155,7 @@ package struct Preparation: Sendable {
     } catch {
       throw .directory(error)
     }
+    removeStopNote()
     if !book.peers.isEmpty { book.save(in: directory) }
     return Outcome(identity: identity, setAside: old)
   }

@@ -45,6 +45,11 @@ public struct ServerConfiguration: Sendable {
   public var trustsClock = false
   /// The way to begin if the directory is empty.
   public var beginning: ServerBeginning
+  /// Whether you state that an empty directory is meant to begin a new cluster, as `aiond
+  /// bootstrap` does. Otherwise a member that bootstraps one may have lost its disk. So if it is
+  /// alone, it first listens for half a second, and it rejoins a former cluster that calls in its
+  /// first minute.
+  public var isNewCluster = false
   /// The certificates of this process, and the authority for those of others. Without TLS the
   /// process serves loopback only, unless this value explicitly allows more.
   public var security = TransportSecurity.plaintext()
@@ -126,8 +131,8 @@ public struct ServerConfiguration: Sendable {
 /// The way in which a process begins in an empty directory. A directory that is not empty keeps its
 /// member and its group.
 public enum ServerBeginning: Hashable, Sendable {
-  /// Founds a group of one, which others may join. Such a member cannot rejoin if it loses its
-  /// directory, so give it `.joining` once others have joined.
+  /// Founds a group of one, which others may join. Give it `.joining` once they have, so that it
+  /// finds them if it loses its directory.
   case alone
   /// Founds a group together with other members. All of them need the same list. If the cluster
   /// exists, the process replaces the member with its name and address.

@@ -18,6 +18,11 @@ struct ServerStart {
   /// Whether a running cluster has just admitted the process.
   var hasJoined: Bool { !hasBegun && beginning == .join }
 
+  /// Whether the process begins a cluster only because its directory is empty.
+  func bootstrapsUnasked(_ configuration: ServerConfiguration) -> Bool {
+    !hasBegun && !hasJoined && !configuration.isNewCluster
+  }
+
   /// Why an initial member must not bootstrap a cluster, and where it asks for admission instead.
   struct Rejoining {
     var addresses: [Address]
@@ -26,13 +31,15 @@ struct ServerStart {
   }
 
   /// - Parameters:
-  ///   - listening: The address at which the process will listen.
+  ///   - reserved: The address at which the process will listen.
   ///   - rejoining: Only for a directory that is empty, or whose log the caller knows to be.
   ///   - report: Gets each reason why the process waits for admission.
   init(
-    _ configuration: ServerConfiguration, at listening: Address, rejoining: Rejoining?,
+    _ configuration: ServerConfiguration, at reserved: ReservedAddress, rejoining: Rejoining?,
     logger: Logger, report: @escaping (String) -> Void
   ) async throws(ServerFault) {
+    if let reason = StopNote(in: configuration.directory).reason { throw .configuration(reason) }
+    let listening = reserved.address
     let own = try configuration.ownAddress(at: listening)
     do throws(ClusterError) { try configuration.sharding.check() } catch {
       throw .configuration(error.message)
@@ -62,7 +69,7 @@ struct ServerStart {
     } else {
       hasBegun = false
       let admission = try await Self.admission(
-        configuration, at: listening, rejoining: rejoining, logger: logger, report: report)
+        configuration, at: reserved, rejoining: rejoining, logger: logger, report: report)
       if let admission {
         try ServerFault.ofLog(configuration.target(setAside: nil).clearUnused)
         identity = configuration.identity(by: admission, notingIn: &book)
@@ -149,14 +156,16 @@ struct ServerStart {
   ///   while its cluster has no leader, so that its start does not wait for other processes. The
   ///   others then refuse it, and it starts again with `rejoining`.
   private static func admission(
-    _ configuration: ServerConfiguration, at listening: Address, rejoining: Rejoining?,
+    _ configuration: ServerConfiguration, at reserved: ReservedAddress, rejoining: Rejoining?,
     logger: Logger, report: @escaping (String) -> Void
   ) async throws(ServerFault) -> Admission? {
     func applicant(at addresses: [Address]) throws(ServerFault) -> Applicant {
       // Before the cluster adds a learner.
       try ServerFault.ofLog(configuration.target(setAside: nil).check)
-      var applicant = try configuration.applicant(from: listening, at: addresses, logger: logger)
+      var applicant = try configuration.applicant(
+        from: reserved.address, at: addresses, logger: logger)
       applicant.report = report
+      applicant.stopNote = StopNote(in: configuration.directory)
       return applicant
     }
     if let rejoining {
@@ -167,6 +176,13 @@ struct ServerStart {
     }
     // A process that is missing from its own list gets that error, whoever runs.
     _ = try configuration.founding()
+    guard !configuration.namedMembers.isEmpty else {
+      guard let address = try await configuration.formerCluster(calling: reserved) else {
+        return nil
+      }
+      logger.warning("the cluster exists, and this member has lost its data directory; it rejoins")
+      return try await applicant(at: [address]).ask()
+    }
     let running = await configuration.sightings().map(\.address)
     return running.isEmpty ? nil : try await applicant(at: running).askIfLed()
   }
@@ -226,8 +242,12 @@ extension ServerConfiguration {
     advertise ?? (listening.isUnspecified ? addressAmongFounders : nil) ?? listening
   }
 
-  /// Whether the member may replace its former self if it has lost its data directory.
-  var mayRejoin: Bool { !storage.mustExist && !namedMembers.isEmpty }
+  /// How a member finds its cluster again, after it has lost its data directory.
+  enum Rejoining { case byItsSettings, onlyIfCalled, byCommand }
+
+  var rejoining: Rejoining {
+    storage.mustExist ? .byCommand : namedMembers.isEmpty ? .onlyIfCalled : .byItsSettings
+  }
 
   /// The address at which other members reach this process.
   func ownAddress(at listening: Address) throws(ServerFault) -> Address {

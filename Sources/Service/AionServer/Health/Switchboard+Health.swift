@@ -32,9 +32,15 @@ extension Switchboard {
     let room = plane.flatMap {
       RoomCheck(disk: storage?.disk).objection(to: $0.snapshot().metadataRoom)
     }
-    return reloads.warnings(at: .now) + accessWarnings
-      + [storage?.lockWarning, storage?.oldData, backups, room, isAlone ? joins : nil].compactMap(
-        \.self)
+    let isLonely = rejoining == .onlyIfCalled && membership.members.count > 1
+    let lonely =
+      "its settings name no other member, so after the loss of its disk it might start a second "
+      + "cluster; give it the addresses of the others in join (in Swift, the beginning .joining)"
+    let others = [
+      formerCluster.warning, storage?.lockWarning, storage?.oldData, backups, room,
+      isAlone ? joins : nil, isLonely ? lonely : nil,
+    ]
+    return reloads.warnings(at: .now) + accessWarnings + others.compactMap(\.self)
   }
 }
 

@@ -1,4 +1,6 @@
+import AionCluster
 import AionModel
+import AionNode
 import AionRPC
 import Logging
 
@@ -15,6 +17,9 @@ struct Applicant {
   var waitsWhileExpected = true
   /// Gets each reason for waiting.
   var report: (String) -> Void = { _ in }
+
+  /// Where a process that a supervisor may restart remembers that it is a twin.
+  var stopNote: StopNote?
 
   private static let pause = Duration.milliseconds(500)
 
@@ -57,7 +62,9 @@ struct Applicant {
       if let outcome = attempt.outcome {
         switch outcome.response {
         case .takenIn(let replica): return Admission(replica, outcome)
-        case .refused(let refusal): throw .notTakenIn(reason: refusal)
+        case .refused(let refusal):
+          if refusal.contains(Newcomer.twinWords) { remember(refusal) }
+          throw .notTakenIn(reason: refusal)
         case .later(let obstacle): reason = obstacle
         case .elsewhere: break
         }
@@ -74,6 +81,18 @@ struct Applicant {
       }
       try? await Task.sleep(for: Self.pause)
       attempt = await call.ask(request, at: addresses)
+    }
+  }
+
+  /// Otherwise a later start would replace the true member, as soon as that one reboots.
+  private func remember(_ refusal: String) {
+    guard let stopNote else { return }
+    do {
+      try stopNote.write(
+        "an earlier start was rejected: \(refusal). Then run aiond join, or delete \(stopNote.path)"
+      )
+    } catch {
+      logger.error("do not start this process again: \(stopNote.path) cannot be written (\(error))")
     }
   }
 }

@@ -39,19 +39,21 @@ final class Switchboard: Host, ReplicaDelegate {
   let logger: Logger
   let state: Mutex<State>
   let fate: MemberFate
-  /// Opens when an initial member finds that its cluster runs without this directory. Nil unless
-  /// the member may then rejoin.
-  let superseded: Latch<Void>?
+  /// Opens when a new member finds that its cluster runs without this directory, with the address
+  /// of the member that has shown that, if it has called.
+  let superseded = Latch<Address?>()
+  let formerCluster = FormerCluster()
+  let rejoining: ServerConfiguration.Rejoining
 
   init(
     _ identity: PeerIdentity, of cluster: ClusterID, in directory: String, book: PeerBook,
     watch: NodeWatch, settings: PeerSettings, relay: LeaderRelay, replication: ReplicationRecord,
     followers: @escaping @Sendable () -> ServiceStatus.Streams?,
     outerFacts: @escaping @Sendable () -> MemberFacts, watcherLimit: Int, fate: MemberFate,
-    mayRejoin: Bool, logger: Logger
+    rejoining: ServerConfiguration.Rejoining, logger: Logger
   ) {
     self.fate = fate
-    superseded = mayRejoin ? Latch() : nil
+    self.rejoining = rejoining
     watchers = WatcherQuota(limit: watcherLimit)
     self.cluster = cluster
     self.outerFacts = outerFacts
@@ -182,6 +184,8 @@ extension Switchboard {
       ])
   }
 
+  func called(_ call: MemberCall) { formerCluster.note(call) }
+
   func heard(of peer: PeerIdentity) { note(peer, from: .others) }
 
   /// Records a member that answered at an address where this process searched for the group.
@@ -215,10 +219,10 @@ extension Switchboard {
   /// - Returns: Whether it does.
   @discardableResult
   func supersede() -> Bool {
-    guard let superseded, let status = plane?.status(), !status.isIntroduced,
+    guard rejoining == .byItsSettings, let status = plane?.status(), !status.isIntroduced,
       status.storage.lastIndex == .zero
     else { return false }
-    superseded.open(())
+    superseded.open(nil)
     return true
   }
 
