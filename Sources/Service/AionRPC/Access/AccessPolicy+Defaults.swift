@@ -11,7 +11,7 @@ extension AccessPolicy {
       for serial in try files.revocations().serials { policy.revoked.insert(serial) }
     case .plaintext(let beyondLoopback):
       policy.localClients = localTrust(under: security)
-      if beyondLoopback { policy.memberToken = adminToken }
+      if beyondLoopback { policy.memberTokens = adminTokens }
       // Event loops need these names for refusals, and must not wait for the database of users.
       _ = OwnAccount.atStart
     }
@@ -39,7 +39,7 @@ extension AccessPolicy {
     }
     if beyondLoopback { return chosen.tokens == nil ? .everybody : .nobody }
     guard chosen.tokens != nil else { return .group }
-    return adminToken == nil ? .ownUser : .nobody
+    return adminTokens.isEmpty ? .ownUser : .nobody
   }
 
   /// The role of a client that shows nothing; nil if it has none.

@@ -58,8 +58,8 @@ public struct AccessPolicy: Sendable {
   var checksUsersOfMembers = false
   /// Set by `completed`.
   var checksTokensOfMembers = false
-  /// The token that this process shows as a member. Set by `completed`.
-  var memberToken: String?
+  /// The tokens that this process shows as a member, in turn. Set by `completed`.
+  var memberTokens: [String] = []
 
   /// A policy in which everything follows from the server's `TransportSecurity`.
   public init() {}
@@ -131,10 +131,10 @@ public struct AccessToken: Sendable {
 }
 
 extension AccessPolicy {
-  /// A token with the role admin; the members of a group have one in common.
-  package var adminToken: String? {
-    tokens.lazy.filter { $0.role == .admin }.map { String(decoding: $0.secret, as: UTF8.self) }
-      .first { place(of: $0).map { tokens[$0].role } == .admin }
+  /// The tokens with the role admin; any two members have one in common.
+  package var adminTokens: [String] {
+    tokens.filter { $0.role == .admin }.map { String(decoding: $0.secret, as: UTF8.self) }
+      .filter { place(of: $0).map { tokens[$0].role } == .admin }
   }
 
   /// Names the first token that is listed twice, and not its secret; nil if there is none.

@@ -1,7 +1,8 @@
 /// What a member shows when it calls another as a client: to join, to relay, or to find a leader.
 package struct MemberCredentials: Sendable {
   package let security: TransportSecurity
-  package var token: String?
+  /// In the order in which they are tried.
+  package var tokens: [String] = []
   /// Whether the user that listens at the address must be one that may run a member.
   let checksUser: Bool
 
@@ -10,6 +11,7 @@ package struct MemberCredentials: Sendable {
   package init(_ security: TransportSecurity, _ policy: AccessPolicy, joinToken: String?) {
     self.security = security
     checksUser = policy.checksUsersOfMembers(under: security)
-    if case .plaintext = security { token = policy.adminToken ?? joinToken }
+    guard case .plaintext = security else { return }
+    tokens = policy.adminTokens.isEmpty ? joinToken.map { [$0] } ?? [] : policy.adminTokens
   }
 }

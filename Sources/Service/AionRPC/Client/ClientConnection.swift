@@ -55,8 +55,30 @@ package final class ClientConnection: Sendable {
   ) async throws(ConnectionEnd) -> ClientConnection {
     try await open(
       to: address, isOwnProcess: false, cluster: cluster, addressee: addressee, as: name,
-      token: credentials.token, security: credentials.security, checksUser: credentials.checksUser,
-      limits: limits)
+      showing: credentials, limits: limits)
+  }
+
+  /// While an operator changes the tokens on one member after the other, the other member may know
+  /// only some of these, or none. So it shows each in turn, and at last none.
+  static func open(
+    to address: Address, isOwnProcess: Bool, cluster: ClusterID?, addressee: Addressee?,
+    as name: String, showing credentials: MemberCredentials, limits: ConnectionLimits
+  ) async throws(ConnectionEnd) -> ClientConnection {
+    var refusal: ConnectionEnd?
+    for token in credentials.tokens.map(Optional.init) + [nil] {
+      do throws(ConnectionEnd) {
+        let connection = try await open(
+          to: address, isOwnProcess: isOwnProcess, cluster: cluster, addressee: addressee, as: name,
+          token: token, security: credentials.security, checksUser: credentials.checksUser,
+          limits: limits)
+        if refusal == nil || connection.welcome.role == .admin { return connection }
+        connection.close()
+      } catch {
+        guard case .refused(.unauthenticated) = error else { throw error }
+        refusal = refusal ?? error
+      }
+    }
+    throw refusal ?? .closed
   }
 
   /// - Parameter isOwnProcess: Whether this process listens at the address. Its certificate is

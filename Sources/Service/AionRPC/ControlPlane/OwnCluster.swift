@@ -283,12 +283,17 @@ extension OwnCluster {
     let ofMember = configuration.credentials?()
     let local = configuration.ownMember.flatMap { $0.advertised == address ? $0.local : nil }
     do throws(ConnectionEnd) {
+      guard let ofMember else {
+        return .success(
+          try await ClientConnection.open(
+            to: local ?? address, isOwnProcess: local != nil, cluster: cluster, addressee: nil,
+            as: configuration.name, token: configuration.token, security: configuration.security,
+            checksUser: false, limits: configuration.limits))
+      }
       return .success(
         try await ClientConnection.open(
           to: local ?? address, isOwnProcess: local != nil, cluster: cluster, addressee: nil,
-          as: configuration.name, token: ofMember.map(\.token) ?? configuration.token,
-          security: ofMember?.security ?? configuration.security,
-          checksUser: ofMember?.checksUser == true, limits: configuration.limits))
+          as: configuration.name, showing: ofMember, limits: configuration.limits))
     } catch {
       return .failure(error)
     }

@@ -36,6 +36,8 @@ final class PeerLink: Sendable {
     var addresses: [Address]
     /// Which one was dialled last, or is next.
     var place = 0
+    /// Which of the member's tokens is shown next, and the one that was shown last.
+    var token: (place: Int, shown: String?) = (0, nil)
     var backoff: Backoff
     var pace: Pace
     /// The link shares its thread with the member, so a welcome may wait for some slow syncs.
@@ -134,6 +136,9 @@ final class PeerLink: Sendable {
     } catch {
       outbox.close()
     }
+    // Below that level, the other member has accepted any token, and must see a corrected one.
+    let (tokens, shown) = (terms.keyring.policy.memberTokens, state.withLock { $0.token.shown })
+    if terms.host.featureLevel < .demandsTokens, tokens.first != shown { outbox.close() }
   }
 
   /// Whether a connection is there, and if not, why the last one ended.
@@ -155,7 +160,11 @@ extension PeerLink {
     hello.process = terms.process
     hello.settings = terms.host.settings
     let keys = terms.keyring.current
-    hello.memberToken = keys.policy.memberToken
+    hello.memberToken = state.withLock { state in
+      let tokens = keys.policy.memberTokens
+      state.token.shown = tokens.dropFirst(state.token.place).first ?? tokens.first
+      return state.token.shown
+    }
     var limits = terms.limits
     limits.helloTime = state.withLock { $0.helloTime.current }
     let dialer = Dialer(limits: limits, keys: keys)
@@ -210,6 +219,14 @@ extension PeerLink {
       } else {
         state.helloTime.noteAnswer(after: .zero)
       }
+      // While tokens are changed, the other member may know only one of them.
+      if !wasOpen, case .refused(.unauthenticated) = end,
+        state.token.place + 1 < terms.keyring.policy.memberTokens.count
+      {
+        state.token.place += 1
+        return (.zero, false, false)
+      }
+      state.token.place = 0
       if !wasOpen {
         state.place = (state.place + 1) % state.addresses.count
         // A failed attempt is reported only after all addresses were tried.

@@ -205,6 +205,10 @@ final class HostConversation: Conversation {
     if case .client = hello.caller { welcome.founding = host.replicaHost?.foundingMarks }
     return Admitted(hello: hello, welcome: welcome, rights: rights) {
       [host, keyring, callerAddress] in
+      if case .replica(let peer, _) = hello.caller {
+        let isAccepted = keyring.policy.accepts(memberToken: hello.memberToken)
+        host.replicaHost?.met(peer.replica, lackingToken: !isAccepted)
+      }
       let refusal =
         credentials.objection(to: rights, under: keyring.current)
         ?? hello.refusalOfToken(by: host, keyring.policy)

@@ -6,7 +6,7 @@ extension ServerConfiguration {
   ///
   /// - Parameter namesUsers: Whether the system can say which user calls.
   package func checkAccess(namesUsers: Bool = LocalUser.canBeNamed) throws(ServerFault) {
-    if policy.checksTokensOfMembers(under: security), policy.adminToken == nil {
+    if policy.checksTokensOfMembers(under: security), policy.adminTokens.isEmpty {
       throw .configuration(
         "no token has the role admin, and beyond loopback members need one. Add the line "
           + "'admin TOKEN' to the tokens of every member, with the same token")
@@ -40,7 +40,7 @@ extension ServerConfiguration {
   /// Without a `joinToken`, those for relaying: the members of a group have them in common.
   var credentialsForJoining: MemberCredentials {
     var credentials = MemberCredentials(security, policy, joinToken: nil)
-    if let joinToken { credentials.token = joinToken }
+    if let joinToken { credentials.tokens = [joinToken] }
     return credentials
   }
 }

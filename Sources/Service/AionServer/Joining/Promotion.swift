@@ -56,7 +56,7 @@ extension Switchboard {
     // The log has the refusals of the members' own connections.
     remote.notice = { _ in }
     remote.security = credentials.security
-    remote.token = credentials.token ?? configuration.joinToken
+    remote.token = credentials.tokens.first ?? configuration.joinToken
     remote.limits = configuration.limits
     return RemoteControlPlane(remote)
   }
