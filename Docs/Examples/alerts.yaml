@@ -84,6 +84,13 @@ groups:
           runbook_url: Docs/Operating/Troubleshooting.md#a-member-is-full
           summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left for its data."
 
+      - alert: AiondCorruptFiles
+        expr: aion_corrupt_files > 0
+        labels: { severity: warning }
+        annotations:
+          runbook_url: Docs/Operating/Corruption.md#you-can-start-the-member
+          summary: "{{ $labels.instance }} has corrupt files; its /status names them."
+
       - alert: AiondSlowSyncs
         expr: >
           histogram_quantile(0.99,

@@ -120,10 +120,14 @@ struct ClosingTests {
   @Test("A corrupt snapshot is reported, and costs no write")
   func corruptSnapshot() async throws {
     try await fill()
-    try folder.flip(try #require(try files(under: "snapshots/").first), at: 5_000)
+    let file = try #require(try files(under: "snapshots/").first)
+    try folder.flip(file, at: 5_000)
     let store = try await folder.open(DurableConfiguration())
     #expect(store.recoveryReport.damagedSnapshots.count == 1)
+    #expect(store.status().corruptFiles == [file])
     #expect(try await store.count(Self.numbers) == 900 * Self.batches)
+    try await store.compact()
+    #expect(store.status().corruptFiles == nil)
     await store.close()
   }
 

@@ -107,6 +107,20 @@ struct SpareSnapshotTests {
     #expect(await again.events().contains { $0.fields["file"] == Self.segment })
   }
 
+  @Test("The status names a corrupt segment until a compaction has deleted it")
+  func named() async throws {
+    let folder = try DataFolder()
+    try await write(to: try await folder.open())
+    try folder.flip(Self.segment, at: 500)
+    let store = try await folder.open()
+    #expect(store.status().corruptFiles == [Self.segment])
+    try await store.putMetadata([1], value: [2])
+    #expect(store.status().corruptFiles == [Self.segment])
+    try await store.compact()
+    #expect(store.status().corruptFiles == nil)
+    await store.close()
+  }
+
   @Test("The changes reach back as far as without a spare snapshot")
   func history() async throws {
     let folder = try DataFolder()

@@ -25,6 +25,9 @@ public struct DurableStatus: Hashable, Sendable, Codable {
   /// The data that this member's disk has lost. The member does not vote until a majority of the
   /// others has repaired it. Nil while the member is intact.
   public var recovery: String?
+  /// The corrupt files that the opening has worked around, and that are still in the directory; nil
+  /// if there are none. Check the disk, and delete them with `compact()`.
+  public var corruptFiles: [String]?
   /// The files that another program has deleted since the directory was opened, and what the member
   /// has done about it; nil if there were none.
   public var lostFiles: String?

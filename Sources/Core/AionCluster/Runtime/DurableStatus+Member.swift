@@ -12,6 +12,7 @@ extension DurableStatus {
       isWritingSnapshot: false, sizeSinceSnapshot: .zero, disk: nil, catalogVersion: .zero,
       placementEpoch: .zero, queuedWrites: 0, syncedBatches: 0, syncedEntries: 0)
     lockWarning = (member.directoryLock as? PosixLock)?.warning
+    corruptFiles = member.damagedFiles.isEmpty ? nil : member.damagedFiles
     update(member.status, versions: member.catalog.versions, disk: disk)
   }
 

@@ -268,6 +268,7 @@ struct MemberRunner: ~Copyable {
   mutating func measureDisk() {
     disk = directory.usage
     board.post(oldData: disk.flatMap { SetAside.obstacle(in: path, free: $0.free) })
+    board.post(corruptFiles: member.damagedFiles)
     if group != nil { board.post(historyStart: member.historyStart) }
   }
 

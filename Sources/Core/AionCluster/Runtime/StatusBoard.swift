@@ -57,6 +57,10 @@ final class StatusBoard: Sendable {
 
   func post(oldData advice: String?) { state.withLock { $0.storage.oldData = advice } }
 
+  func post(corruptFiles files: [String]) {
+    state.withLock { $0.storage.corruptFiles = files.isEmpty ? nil : files }
+  }
+
   func post(historyStart time: WallTime?) { state.withLock { $0.historyStart = time } }
 
   func post(lostFiles report: String) { state.withLock { $0.storage.lostFiles = report } }

@@ -53,6 +53,8 @@ extension Log {
     } else {
       try remove(fallback)
     }
+    // The review has read these files, so they are intact or deleted.
+    if limits.historySize == .zero, !isSending { survivedDamage = [] }
     return kept.filter { $0.size > .zero }
   }
 

@@ -80,6 +80,7 @@ extension Log {
     report.damagedSnapshots = damagedSnapshots
     report.leftovers = opening.leftovers
     report.damagedRecords = opening.damagedRecords
+    log.note(survived: damagedSnapshots + report.coveredDamage)
     let recovered = Recovered(
       hardState: log.hardState, snapshot: snapshot, entries: scan.recovery.entries, report: report)
     return (log, recovered)

@@ -41,6 +41,8 @@ package final class Log<Directory: LogDirectory> {
   /// The damaged snapshots. They are removed once a newer snapshot is durable, unless an intact one
   /// has replaced them.
   var damagedSnapshots: [LogIndex]
+  /// The files in which the opening has found damage; they may be gone (`damagedFiles`).
+  var survivedDamage: Set<String> = []
   /// The failure after which the log writes nothing more; nil if there was none.
   @exclusivity(unchecked) package internal(set) var poison: FileError?
 

@@ -11,6 +11,8 @@ extension LogOpening {
     SpareSnapshot(in: root, owner: identity.owner, limits: limits)
   }
 
+  private var hasSetAside: Bool { isCovered && reach == nil }
+
   /// Opens the directory as it is, or else with its spare snapshot.
   mutating func openWithoutLoss(now: WallTime) throws(LogFault) -> Opened {
     do throws(LogFault) { return try Log.open(self, now: now) } catch {
@@ -22,10 +24,12 @@ extension LogOpening {
       do throws(LogFault) {
         var opened = try openAgain(now: now)
         opened.recovered.report.note(workedAround: damage, besides: damaged, spare: copied)
+        // The copy of the spare snapshot may have replaced a damaged file.
+        opened.log.note(survived: damaged.filter { $0.after != copied })
+        if !hasSetAside, !damaged.contains(damage) { opened.log.note(survived: [damage]) }
         return opened
       } catch {
         // A directory that is refused stays as it was found.
-        let hasSetAside = isCovered && reach == nil
         if let copied, !hasSetAside, !damaged.contains(where: { $0.after == copied }) {
           try? snapshots.directory.remove(SnapshotStore<Directory>.fileName(copied))
         }

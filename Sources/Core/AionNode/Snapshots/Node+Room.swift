@@ -60,6 +60,9 @@ extension Node {
     return log.removeHistory(keeping: pinnedSnapshots)
   }
 
+  /// As `Log.damagedFiles`.
+  package var damagedFiles: [String] { log.damagedFiles }
+
   /// As `Log.historyStart`.
   package var historyStart: WallTime? { log.historyStart }
 

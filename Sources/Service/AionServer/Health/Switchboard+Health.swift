@@ -36,8 +36,12 @@ extension Switchboard {
     let lonely =
       "its settings name no other member, so after the loss of its disk it might start a second "
       + "cluster; give it the addresses of the others in join (in Swift, the beginning .joining)"
+    let corruption = storage?.corruptFiles.map {
+      "it has worked around corruption in \($0.joined(separator: ", ")); check its disk, and "
+        + "delete the corrupt part with aionctl compact"
+    }
     let others = [
-      formerCluster.warning, storage?.lockWarning, storage?.oldData, backups, room,
+      formerCluster.warning, corruption, storage?.lockWarning, storage?.oldData, backups, room,
       isAlone ? joins : nil, isLonely ? lonely : nil,
     ]
     return reloads.warnings(at: .now) + accessWarnings + others.compactMap(\.self)

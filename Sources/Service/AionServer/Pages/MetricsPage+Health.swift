@@ -57,6 +57,12 @@ extension MetricsPage {
       "1 if another member has other settings of placement, else 0.", differ ? 1 : 0)
   }
 
+  mutating func addCorruptFiles(_ files: [String]) {
+    page.single(
+      "aion_corrupt_files", .gauge, "Corrupt files that this member has worked around.", files.count
+    )
+  }
+
   mutating func addTwins(_ twins: [ReplicaTwins]) {
     let name = "aion_raft_member_runs_twice"
     page.family(

@@ -57,6 +57,7 @@ struct MetricsPage {
     addDrains(replication.drains(in: snapshot))
     addProblems(health)
     addTwins(health.twins)
+    addCorruptFiles(status.storage.corruptFiles ?? [])
     addRaft(status)
     addLog(status, plane.syncs)
     page.histogram(
