@@ -3,6 +3,11 @@ import Testing
 
 @Suite("File systems that share a disk")
 struct VolumeTests {
+  @Test("Equal sizes prove nothing on a file system without subvolumes")
+  func withoutSubvolumes() throws {
+    try SystemFile.with("/dev", flags: 0) { #expect(!Volume.hasSubvolumes($0)) }
+  }
+
   @Test(
     "They have the same size and nearly the same free space, or exactly the same free space",
     arguments: [

@@ -1,3 +1,6 @@
+#if os(Linux)
+  import CLinuxFiles
+#endif
 #if canImport(Glibc)
   import Glibc
 #elseif canImport(Musl)
@@ -22,8 +25,21 @@ package struct Volume: Sendable {
     self.init { statvfs(folder, &$0) }
   }
 
-  /// Whether two file systems seem to draw on the same space, as subvolumes of btrfs and datasets
-  /// of ZFS do. Two empty disks of one size also look like that, until their contents differ.
+  /// Whether a folder is on btrfs, ZFS, bcachefs or APFS. They give each subvolume a device number
+  /// of its own, although all draw on the same space.
+  package static func hasSubvolumes(_ folder: SystemFile) -> Bool {
+    #if os(Linux)
+      [0x9123_683E, 0x2FC1_2FC1, 0xCA45_1A4E].contains(aion_file_system_type(folder.descriptor))
+    #else
+      var status = statfs()
+      guard fstatfs(folder.descriptor, &status) == 0 else { return false }
+      let name = withUnsafeBytes(of: status.f_fstypename) { Array($0.prefix { $0 != 0 }) }
+      return ["apfs", "zfs"].contains(String(decoding: name, as: UTF8.self))
+    #endif
+  }
+
+  /// Whether two subvolumes seem to draw on the same space. It is a guess: two empty disks of one
+  /// size also look like that, until their contents differ.
   package static func isOneDisk(
     _ one: (capacity: Int, free: Int), _ other: (capacity: Int, free: Int)
   ) -> Bool {

@@ -1,5 +1,6 @@
 #include <stdbool.h>
 #include <stdint.h>
+#include <sys/vfs.h>
 
 // The parts of the kernel's `struct statx` that we read. musl comes without the kernel's headers.
 struct aion_statx {
@@ -26,6 +27,12 @@ static inline bool aion_read_birth(int folder, const char *name, struct aion_sta
 // With the flag SYNC_FILE_RANGE_WRITE alone: it waits for no write, and leaves errors to the next sync.
 static inline void aion_begin_writeback(int descriptor, int64_t length) {
   aion_sync_file_range(descriptor, 0, length, 2);
+}
+
+// The magic number of statfs(2); 0 after an error.
+static inline uint32_t aion_file_system_type(int descriptor) {
+  struct statfs status;
+  return fstatfs(descriptor, &status) == 0 ? (uint32_t)status.f_type : 0;
 }
 
 // Swift cannot call prctl, because it takes a variable number of arguments.

@@ -212,7 +212,8 @@ package struct PosixLogDirectory: LogDirectory {
       return false
     }
     if own.st_dev == theirs.st_dev { return true }
-    guard let space = Volume(of: handle.system)?.space,
+    guard Volume.hasSubvolumes(handle.system), Volume.hasSubvolumes(other.handle.system),
+      let space = Volume(of: handle.system)?.space,
       let otherSpace = Volume(of: other.handle.system)?.space
     else { return false }
     return Volume.isOneDisk(space, otherSpace)
