@@ -175,6 +175,17 @@ struct HoldCommandTests {
     try await expectEnd(ttl: ttl, script: script, status: status)
   }
 
+  @Test(
+    "Nor does work in a session whose leader's parent waits for it, as under su", .linux,
+    arguments: [
+      (#"setsid -fw sh -c "$CTL metadata delete job; sleep 3600""#, "75"),
+      (#"setsid -fw sh -c "trap \"\" TERM; $CTL metadata delete job; sleep 3600""#, "75"),
+      (#"setsid -fw sh -c "kill $PPID; sleep 3600""#, "143"),
+    ])
+  func otherSessions(script: String, status: String) async throws {
+    try await expectEnd(ttl: "1h", script: script, status: status)
+  }
+
   @Test("The command gets its environment byte for byte")
   func bytes() async throws {
     try await withGroup { rig, _ in

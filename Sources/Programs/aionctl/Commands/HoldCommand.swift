@@ -27,8 +27,8 @@ struct HoldCommand: AsyncParsableCommand {
 
       If the lock is lost, the command gets SIGTERM. After a loss, or after the command's end, its \
       remaining processes are killed once --kill-after is over, and before the next holder's \
-      command begins. That covers its process group, and on Linux all its descendants unless they \
-      start their own session (setsid), as a daemon does.
+      command begins. That covers its process group, and on Linux all its descendants, also under \
+      su. Only a daemon is left alone: a process in its own session whose parent has ended.
 
       A command can still run after a loss, if aionctl is frozen or somebody deletes the key. So \
       its writes with aionctl metadata are fenced, unless they have --unfenced: they fail once \

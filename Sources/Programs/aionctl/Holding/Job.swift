@@ -24,7 +24,7 @@ struct Job {
 
   /// Also the command's own process.
   private let group: pid_t
-  private let descendants: Descendants
+  private var descendants: Descendants
   /// The other groups that were stopped together with the command.
   private var frozen = Set<pid_t>()
   private let killAfter: Duration
@@ -106,7 +106,7 @@ struct Job {
       ? .exited(code)
       : .signalled(signal, atTerminal: atTerminal, wasReceived: passedOn.contains(signal))
     // A key reaches only the group that has the terminal.
-    if atTerminal, signal == SIGINT { for other in otherGroups { kill(-other, SIGINT) } }
+    if atTerminal, signal == SIGINT { for other in otherGroups() { kill(-other, SIGINT) } }
     // A shell ends at a signal before its children do. They must not run beside the next holder.
     limit(to: killAfter)
   }
@@ -136,10 +136,10 @@ struct Job {
     for stopped in exchange(&frozen, with: []).union([group]) { kill(-stopped, SIGCONT) }
   }
 
-  private var otherGroups: Set<pid_t> { descendants.groups().subtracting([group]) }
+  private mutating func otherGroups() -> Set<pid_t> { descendants.groups().subtracting([group]) }
 
-  private func signalAll(_ signal: Int32) {
-    for target in otherGroups.union([group]) { kill(-target, signal) }
+  private mutating func signalAll(_ signal: Int32) {
+    for target in otherGroups().union([group]) { kill(-target, signal) }
   }
 
   private mutating func limit(to time: Duration) {
@@ -149,11 +149,11 @@ struct Job {
 
   private mutating func killAll(_ notice: String) {
     // A process may begin a new group between the search and the signal.
-    var (killed, left) = (Set<pid_t>(), otherGroups.union([group]))
+    var (killed, left) = (Set<pid_t>(), otherGroups().union([group]))
     while !left.isEmpty {
       for target in left { kill(-target, SIGKILL) }
       killed.formUnion(left)
-      left = otherGroups.subtracting(killed)
+      left = otherGroups().subtracting(killed)
     }
     isKilled = true
     SignalTrap.inBackground { Message.print("aionctl: \(notice)") }
