@@ -26,6 +26,19 @@ struct InputTests {
     }
   }
 
+  @Test("A template with keys is rejected, because nothing would be copied")
+  func template() async throws {
+    try await withWebGroup { servers, _ in
+      let web = try WebClient(servers[0])
+      try await web.ok("POST /v1/databases", "{'name':'a','owner':'anna'}")
+      try await web.ok("POST /v1/databases", "{'name':'b','owner':'anna','template':'a'}")
+      try await web.ok("PUT /v1/metadata/k", "{'value':'one','database':'2'}")
+      let refused = try await web("POST /v1/databases", "{'name':'c','owner':'x','template':'a'}")
+      #expect(refused["sqlState"] == "0A000")
+      #expect(try await web.ok("GET /v1/databases?name=c")["items.0"] == nil)
+    }
+  }
+
   @Test("Filters by database and schema filter, and a split comes with both of its shards")
   func filters() async throws {
     try await withWebGroup { servers, _ in

@@ -1,16 +1,10 @@
 import AionModel
 import AionOutput
+import AionPlane
 import AionRPC
 import ArgumentParser
 
 // The forms in which people write names on the command line.
-
-extension DatabaseReference {
-  /// A number is an id, as in the names of shards, but see `id(of:)`. Everything else is a name.
-  init(argument: some StringProtocol) {
-    self = UInt32(argument).map { .id(DatabaseID($0)) } ?? .name(String(argument))
-  }
-}
 
 /// A shard as `table/number` or `table/shard-number`.
 struct ShardName: ExpressibleByArgument {
@@ -69,22 +63,21 @@ extension [ShardPlacement] {
 typealias Plane = CommandProposer & ControlPlane & ClusterCatalog
 
 extension CommandProposer where Self: ControlPlane & ClusterCatalog {
-  /// A number that is no database's id may be the name of one. If it is neither, or if there are
-  /// shards of a former database with that id, it stays an id.
+  /// An id need not be that of a database. It counts as used while it has shards.
   ///
-  /// - Throws: `unknownDatabase`.
-  func id(of database: DatabaseReference) async throws(ClusterError) -> DatabaseID {
-    switch database {
-    case .id(let id):
-      guard let named = try await self.database(named: "\(id)"), named.id != id else { return id }
-      if try await self.database(id) == nil, try await shards(in: id).isEmpty { return named.id }
-      Message.print(
-        "aionctl: warning: \(id) is taken as an id; for the database named \(id), write \(named.id)"
-      )
-      return id
-    case .name(let name):
-      return try await id(ofDatabase: name)
+  /// - Throws: `unknownDatabase`, and as `DatabaseArgument.choose`.
+  func id(of argument: DatabaseArgument) async throws(ClusterError) -> DatabaseID {
+    var named: [DatabaseID] = []
+    if let name = argument.name, let found = try await database(named: name) { named = [found.id] }
+    var isIDUsed = false
+    if let id = argument.id, !named.isEmpty {
+      isIDUsed = try await database(id) != nil
+      if !isIDUsed { isIDUsed = try await !shards(in: id).isEmpty }
     }
+    guard let id = try argument.choose(named: named, isIDUsed: isIDUsed).first else {
+      throw .unknownDatabase(.name(argument.name ?? ""))
+    }
+    return id
   }
 
   /// - Throws: `unknownDatabase`.

@@ -13,20 +13,20 @@ struct TableName: ExpressibleByArgument {
 
   static let help: ArgumentHelp = "The table: database.name, database.schema.name or database/id."
 
-  let database: DatabaseReference
+  let database: DatabaseArgument
   let relation: Relation
 
   init?(argument: String) {
     if let slash = argument.lastIndex(of: "/"), slash > argument.startIndex,
       let id = UInt64(argument[argument.index(after: slash)...])
     {
-      (database, relation) = (DatabaseReference(argument: argument[..<slash]), .id(RelationID(id)))
+      (database, relation) = (DatabaseArgument(argument[..<slash]), .id(RelationID(id)))
       return
     }
     guard let parts = Self.parts(of: argument), 2...3 ~= parts.count, let name = parts.last else {
       return nil
     }
-    database = DatabaseReference(argument: parts[0])
+    database = DatabaseArgument(parts[0])
     relation = .named(name, schema: parts.count == 3 ? parts[1] : TableDescriptor.defaultSchema)
   }
 

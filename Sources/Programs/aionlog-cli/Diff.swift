@@ -100,8 +100,7 @@ struct Diff: ParsableCommand {
 
   private func databases(in states: [ClusterSnapshot]) throws -> [DatabaseID] {
     guard let database else { return [.cluster] }
-    if let id = UInt32(database) { return [DatabaseID(id)] }
-    let ids = states.compactMap { $0.database(named: database)?.id }
+    let ids = try DatabaseArgument(database).choose(in: states)
     guard !ids.isEmpty else {
       throw ValidationError("there is no database '\(database.shown)' at either moment")
     }

@@ -189,11 +189,11 @@ struct Dump: ParsableCommand {
     }
     (options.filter.role, options.filter.policy) = (role, policy)
     options.filter.author = author
-    options.filter.database = database.map { name in
-      if let id = UInt32(name) { return .init(ids: [DatabaseID(id)], name: nil) }
-      let ids = DatabaseNames.ids(named: name, in: data)
-      if ids.isEmpty { data.warnOfUnknown(database: name) }
-      return .init(ids: ids, name: name)
+    options.filter.database = try database.map { text in
+      let argument = DatabaseArgument(text)
+      let ids = try DatabaseNames.ids(of: argument, in: data)
+      if ids.isEmpty { data.warnOfUnknown(database: text) }
+      return .init(ids: Set(ids), name: ids == argument.id.map { [$0] } ? nil : argument.name)
     }
     return options
   }

@@ -163,7 +163,7 @@ struct History: ParsableCommand {
   }
 
   private func printKeys(in data: DataDirectory) throws -> Verdict {
-    let ranges = try (database.map { ids(of: $0, in: data) } ?? [.cluster]).map {
+    let ranges = try (database.map { try ids(of: $0, in: data) } ?? [.cluster]).map {
       let key = MetadataKey(database: $0, bytes: try KeySelection.bytes(of: name))
       return prefix ? MetadataRange(under: key) : MetadataRange(only: key)
     }
@@ -237,13 +237,12 @@ struct History: ParsableCommand {
     case .table: return TableSubject(name)?.keys(in: data).map { .table($0) } ?? []
     case .node: return [.attributes(try NodeID(name)), .node(try NodeID(name))]
     case .named(let type): return [.named(type, name)]
-    case .database: return ids(of: name, in: data).flatMap { [.attachment($0), .database($0)] }
+    case .database: return try ids(of: name, in: data).flatMap { [.attachment($0), .database($0)] }
     case .metadata: return []
     }
   }
 
-  private func ids(of database: String, in data: DataDirectory) -> [DatabaseID] {
-    UInt32(database).map { [DatabaseID($0)] }
-      ?? DatabaseNames.ids(named: database, in: data).sorted()
+  private func ids(of database: String, in data: DataDirectory) throws -> [DatabaseID] {
+    try DatabaseNames.ids(of: DatabaseArgument(database), in: data)
   }
 }

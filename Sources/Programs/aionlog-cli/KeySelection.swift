@@ -26,8 +26,7 @@ struct KeySelection: ParsableArguments {
     if let remark = state.remarkOnUndecided { StandardError.print("aionlog: \(remark)") }
     guard let database else { return (state, bytes, nil) }
     let snapshot = state.snapshot
-    guard
-      let id = UInt32(database).map({ DatabaseID($0) }) ?? snapshot.database(named: database)?.id,
+    guard let id = try DatabaseArgument(database).choose(in: [snapshot]).first,
       snapshot.hasMetadata(in: id)
     else {
       throw ValidationError("there is no database '\(database.shown)' at entry \(snapshot.applied)")

@@ -179,6 +179,16 @@ struct ChangeTests {
     }
   }
 
+  @Test("A template with keys is rejected, because nothing would be copied")
+  func template() throws {
+    let shop = try #require(source.snapshot.database(named: "shop")).id
+    try source.apply(CommandBatch(.putMetadata([1], value: [2], in: shop)))
+    let error = #expect(throws: PostgresError.self) {
+      try commands("CREATE DATABASE x TEMPLATE shop", by: try user("root"))
+    }
+    #expect(error?.sqlState == "0A000")
+  }
+
   @Test("A database is its owner's to change")
   func databases() throws {
     let (anna, root) = (try user("anna"), try user("root"))

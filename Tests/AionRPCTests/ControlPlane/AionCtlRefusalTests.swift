@@ -101,19 +101,32 @@ struct AionCtlRefusalTests {
     await endpoint.close()
   }
 
-  @Test("A number is a database's id, or its name if no database has that id")
+  @Test("A number is a database's id, or its name, and is rejected if it could be both")
   func numbers() async throws {
     try await withRun { shared, run in
       for name in ["shop", "2024", "2"] {
         #expect(try await run("databases", "create", name).exitCode == 0)
       }
-      for shard in ["2/7/0", "2024/7/0"] {
+      for shard in ["id:2/7/0", "2024/7/0"] {
         #expect(try await run("shards", "place", shard, "a:leader").exitCode == 0)
       }
       let counts = [2, 3, 4].map { shared.snapshot.shards(in: $0).count }
       #expect(counts == [1, 1, 0])
-      #expect(try await run("shards", "list", "2").errors.contains("named 2, write 4"))
-      #expect(try await run("maintenance", "2").errors.contains("with that id, write shop"))
+      for database in ["id:2", "name:2"] {
+        #expect(try await run("metadata", "put", "k", "v", "--database", database).exitCode == 0)
+      }
+      let ambiguous = [
+        try await run("shards", "list", "2"), try await run("maintenance", "2"),
+        try await run("tables", "drop", "2.orders"),
+        try await run("metadata", "delete", "k", "--database", "2"),
+        try await run("shards", "place", "2/8/0", "a:leader"),
+      ]
+      for told in ambiguous {
+        #expect(told.exitCode == 1)
+        #expect(told.errors.contains("write id:2 or name:2"), "\(told)")
+      }
+      #expect(shared.snapshot.metadata(Array("k".utf8), in: 2) != nil)
+      #expect(shared.snapshot.metadata(Array("k".utf8), in: 4) != nil)
       #expect(try await run("shards", "list", "99").errors.contains("database 99 does not exist"))
       #expect(try await run("shards", "list", "2024").output.contains("3/7/shard-0"))
       let changes = try await run("changes", "--from", "1", "--database", "2024")
@@ -122,7 +135,8 @@ struct AionCtlRefusalTests {
       let orphan = ShardKey(database: 2024, relation: 9, shard: 0)
       let leader = ShardPlacement(shard: 0, node: "a", role: .leader)
       shared.apply(CommandBatch(.upsertShard(ShardDescriptor(key: orphan, placements: [leader]))))
-      #expect(try await run("shards", "list", "2024").output.contains("2024/9/shard-0"))
+      #expect(try await run("shards", "list", "id:2024").output.contains("2024/9/shard-0"))
+      #expect(try await run("shards", "list", "2024").exitCode == 1)
     }
   }
 

@@ -39,6 +39,46 @@ struct AionCtlRestoreTests {
     await endpoint.close()
   }
 
+  @Test("A kept database that has changed since the backup is not passed off as the backup's")
+  func changedSince() async throws {
+    let shared = SharedPlane()
+    let endpoint = try await shared.serve(1)
+    let file = FileManager.default.temporaryDirectory.appending(path: "aion-\(UUID()).backup").path
+    defer { try? FileManager.default.removeItem(atPath: file) }
+    @discardableResult
+    func run(_ line: String, expecting exitCode: Int32 = 0) async throws -> Program {
+      let words = line.split(separator: " ").map(String.init)
+      let told = try await Program.aionctl(
+        words + ["-s", "\(endpoint.address)", "--timeout", "60"])
+      #expect(told.exitCode == exitCode, "\(told)")
+      return told
+    }
+    try await run("databases create shop")
+    try await run("databases create empty --template shop")
+    try await run("metadata put tea 5 --database shop")
+    let template = try await run("databases create copy --template shop", expecting: 1)
+    #expect(template.errors.contains("would not be copied"))
+    try await run("snapshot save \(file)")
+    #expect(try await run("snapshot verify \(file) --json").output.contains(#""keys":1,"#))
+    #expect(try await run("metadata count --database shop").output == "1\n")
+    #expect(try await run("metadata quota").output.contains("ROOM"))
+    try await run("databases drop shop --yes")
+    try await run("databases restore shop --from \(file)")
+    for change in ["put tea ruined", "put jam 7", "delete tea"] {
+      try await run("metadata \(change) --database shop")
+      try await run("databases drop shop --yes")
+      let refused = try await run("databases restore shop --from \(file)", expecting: 1)
+      #expect(refused.errors.contains("undrop"))
+      #expect(refused.errors.contains("--new-id"))
+      try await run("databases undrop shop")
+      try await run("metadata put tea 5 --database shop")
+    }
+    try await run("databases drop shop --yes")
+    try await run("databases restore shop --from \(file) --new-id")
+    #expect(shared.snapshot.metadata(prefix: [], in: 4).entries.map(\.value) == [Array("5".utf8)])
+    await endpoint.close()
+  }
+
   @Test("For a snapshot out of a data directory, aionctl names the programs that read it")
   func snapshotFile() async throws {
     let fixtures = Checkout.file("fixtures").path

@@ -54,16 +54,31 @@ package struct DatabaseNames: Sendable {
   /// The ids of all databases that have this name, or had it at any time that the directory covers.
   package static func ids(named name: String, in data: DataDirectory) -> Set<DatabaseID> {
     var names = DatabaseNames(inSnapshotsOf: data)
-    var ids = names.ids(named: name)
+    return names.findIDs(named: name, in: data)
+  }
+
+  /// As `ids(named:in:)`, for a name or an id.
+  ///
+  /// - Throws: As `DatabaseArgument.choose`.
+  package static func ids(
+    of argument: DatabaseArgument, in data: DataDirectory
+  ) throws(ClusterError) -> [DatabaseID] {
+    var names = DatabaseNames(inSnapshotsOf: data)
+    let named = argument.name.map { names.findIDs(named: $0, in: data) } ?? []
+    return try argument.choose(named: named, isIDUsed: argument.id.flatMap { names[$0] } != nil)
+  }
+
+  private mutating func findIDs(named name: String, in data: DataDirectory) -> Set<DatabaseID> {
+    var ids = ids(named: name)
     guard let replay = try? StateReplay(oldestOf: data),
       var log = try? CommittedReplay(replay, of: data, skips: true, includesUndecided: true)
     else { return ids }
     while let step = try? log.next() {
       guard case .entry(let entry) = step, let (batch, outcome) = try? log.replay.apply(entry)
       else { continue }
-      names.learn(from: batch, outcome)
+      learn(from: batch, outcome)
       if batch.commands.contains(where: \.subjects.givesDatabaseName) {
-        ids.formUnion(names.ids(named: name))
+        ids.formUnion(self.ids(named: name))
       }
     }
     return ids

@@ -32,9 +32,10 @@ package struct TableSubject: Hashable, Sendable {
 
   /// The tables that may be meant: each one that has, or had, the name.
   package func keys(in data: DataDirectory) -> [TableKey] {
+    // The inspector prints tables with the id of their database, so here a bare number is that.
+    let argument = DatabaseArgument(database)
     let ids =
-      UInt32(database).map { [DatabaseID($0)] }
-      ?? DatabaseNames.ids(named: database, in: data).sorted()
+      argument.id.map { [$0] } ?? DatabaseNames.ids(named: argument.name ?? "", in: data).sorted()
     switch table {
     case .id(let relation): return ids.map { TableKey(database: $0, relation: relation) }
     case .name(let name, let schema):

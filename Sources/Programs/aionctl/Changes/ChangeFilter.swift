@@ -17,7 +17,7 @@ struct ChangeFilter {
   var since: WallTime?
 
   init(
-    shard: ShardName?, node: NodeID? = nil, database: DatabaseReference? = nil,
+    shard: ShardName?, node: NodeID? = nil, database: DatabaseArgument? = nil,
     on plane: RemoteControlPlane
   ) async throws(ClusterError) {
     self.node = node.map { NodeShards(on: $0) }
@@ -113,13 +113,12 @@ extension DatabaseSubject {
 extension RemoteControlPlane {
   /// The database that has this id or name now. A name that no database has is kept without an id.
   fileprivate func subject(
-    _ reference: DatabaseReference
+    _ argument: DatabaseArgument
   ) async throws(ClusterError) -> DatabaseSubject {
-    switch reference {
-    case .id: return DatabaseSubject(ids: [try await id(of: reference)], name: nil)
-    case .name(let name):
-      let found = try await database(named: name)
-      return DatabaseSubject(ids: found.map { [$0.id] } ?? [], name: name)
+    guard argument.id == nil, let name = argument.name else {
+      return DatabaseSubject(ids: [try await id(of: argument)], name: nil)
     }
+    let found = try await database(named: name)
+    return DatabaseSubject(ids: found.map { [$0.id] } ?? [], name: name)
   }
 }

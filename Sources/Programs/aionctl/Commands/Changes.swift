@@ -39,8 +39,8 @@ struct Changes: AsyncParsableCommand {
   var node: NodeID?
   @Option(
     help: "Only changes of this database, by name or id, and of its shards.",
-    transform: { DatabaseReference(argument: $0) })
-  var database: DatabaseReference?
+    transform: { DatabaseArgument($0) })
+  var database: DatabaseArgument?
   @Flag(name: .shortAndLong, help: "Keep printing changes as they are made.") var follow = false
   @Flag(
     inversion: .prefixedNo,

@@ -15,7 +15,9 @@ extension Databases {
         rows are on the nodes, or in a backup of the database engine. Roles and everything else \
         stay as they are.
 
-        While the dropped database is still kept, this undoes the drop instead, with all rows.
+        While the dropped database is still kept, this undoes the drop instead, with all rows. It \
+        fails if the kept keys or tables differ from the backup's: then use aionctl databases \
+        undrop for the dropped state, or --new-id for that of the backup.
 
         Nodes find their rows by the database's id. So the database keeps its old id unless \
         another database may have had it. In the cluster that the backup is of, it always keeps \

@@ -22,7 +22,8 @@ struct Databases: AsyncParsableCommand {
 
     @Argument(help: "Its name.") var name: String
     @Option(help: "The role that owns it.") var owner = "postgres"
-    @Option(help: "The database to copy from.") var template: String?
+    @Option(help: "A database without keys and tables, for an engine to copy.")
+    var template: String?
     @OptionGroup var connection: Connection
 
     func run() async throws {

@@ -162,9 +162,13 @@ extension RemoteControlPlane {
   }
 
   fileprivate func kept(_ database: String) async throws -> DropTarget {
-    try await lastKept("database \(database)") {
-      $0.database?.name.asciiLowercased == database.asciiLowercased
-        || $0.database?.id.description == database
+    let argument = DatabaseArgument(database)
+    let kept = try await ask(KeptQuery()).compactMap(\.database)
+    let ids = try argument.choose(
+      named: kept.filter { $0.name.asciiLowercased == argument.name?.asciiLowercased }.map(\.id),
+      isIDUsed: kept.contains { $0.id == argument.id })
+    return try await lastKept("database \(database)") {
+      $0.database.map { ids.contains($0.id) } == true
     }
   }
 

@@ -33,7 +33,7 @@ struct Maintenance: AsyncParsableCommand {
       """)
 
   @Argument(
-    help: "The database's name, or its id if no database has that name; or pause, or resume.")
+    help: "The database's name or id; or pause, or resume.")
   var database: String
   @Flag(help: "Make the pass.") var apply = false
   @Option(
@@ -117,16 +117,9 @@ struct Maintenance: AsyncParsableCommand {
   }
 
   private func id(on plane: RemoteControlPlane) async throws(ClusterError) -> DatabaseID {
-    let named = try await plane.database(named: database)
-    var numbered: DatabaseDescriptor?
-    if let id = UInt32(database) { numbered = try await plane.database(DatabaseID(id)) }
-    if let named, let numbered, named.id != numbered.id {
-      Message.print(
-        "aionctl: warning: \(database) is taken as a name; for the database with that id, write "
-          + numbered.name.shown)
-    }
-    guard let found = named ?? numbered else { throw .unknownDatabase(.name(database)) }
-    return found.id
+    let id = try await plane.id(of: DatabaseArgument(database))
+    guard try await plane.database(id) != nil else { throw .unknownDatabase(.id(id)) }
+    return id
   }
 }
 

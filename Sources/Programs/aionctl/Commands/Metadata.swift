@@ -30,8 +30,8 @@ struct Metadata: AsyncParsableCommand {
   struct Place: ParsableArguments {
     @Option(
       help: "The database that the entries belong to. (default: the cluster)",
-      transform: { DatabaseReference(argument: $0) })
-    var database: DatabaseReference?
+      transform: { DatabaseArgument($0) })
+    var database: DatabaseArgument?
 
     func id(on plane: any Plane) async throws(ClusterError) -> DatabaseID {
       guard let database else { return .cluster }

@@ -169,7 +169,7 @@ struct Policies: AsyncParsableCommand {
       if let table = TableName(argument: object) { return .table(try await plane.key(of: table)) }
       // A name with a dot stands in double quotes.
       let name = TableName.parts(of: object).flatMap { $0.count == 1 ? $0[0] : nil } ?? object
-      return .database(try await plane.id(of: DatabaseReference(argument: name)))
+      return .database(try await plane.id(of: DatabaseArgument(name)))
     }
   }
 }

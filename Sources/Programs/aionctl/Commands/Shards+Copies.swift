@@ -57,7 +57,8 @@ extension Shards {
 
     func run() async throws {
       try await connection.show { plane in
-        let key = try await key(on: plane)
+        var key: TableKey?
+        if let table { key = try await plane.key(of: table) }
         var sheet = Sheet("shard", "node", "name", "position")
         let (orphans, total) = try await plane.askLeader(OrphanRequest(of: key, purge: false))
         if total > orphans.count {
@@ -75,15 +76,6 @@ extension Shards {
         }
         return sheet
       }
-    }
-
-    /// The catalog may not have the database either.
-    private func key(on plane: RemoteControlPlane) async throws -> TableKey? {
-      guard let table else { return nil }
-      guard case .id(let database) = table.database, case .id(let relation) = table.relation else {
-        return try await plane.key(of: table)
-      }
-      return TableKey(database: database, relation: relation)
     }
   }
 }

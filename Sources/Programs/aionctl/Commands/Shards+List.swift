@@ -101,7 +101,7 @@ extension Shards {
       // The name of a database may have a dot, too.
       if case .named? = name?.relation, try await plane.database(named: of) != nil { name = nil }
       guard let name else {
-        return Scope(database: try await plane.id(of: DatabaseReference(argument: of)), node: node)
+        return Scope(database: try await plane.id(of: DatabaseArgument(of)), node: node)
       }
       let table = try await plane.key(of: name)
       return Scope(database: table.database, table: table, node: node)

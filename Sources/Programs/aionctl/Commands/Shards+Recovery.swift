@@ -106,7 +106,7 @@ extension Shards {
       if let name = TableName(argument: shard) {
         return state.shards(of: try await plane.key(of: name)).map(\.key)
       }
-      return state.shards(in: try await plane.id(of: DatabaseReference(argument: shard))).map(\.key)
+      return state.shards(in: try await plane.id(of: DatabaseArgument(shard))).map(\.key)
     }
 
     private func warn(from old: ShardDescriptor?, to new: ShardDescriptor?) {

@@ -28,8 +28,8 @@ struct Tables: AsyncParsableCommand {
 
     @Argument(
       help: "A database by its name or id. (default: all)",
-      transform: { DatabaseReference(argument: $0) })
-    var database: DatabaseReference?
+      transform: { DatabaseArgument($0) })
+    var database: DatabaseArgument?
     @OptionGroup var reading: Reading
     @OptionGroup var connection: Connection
 

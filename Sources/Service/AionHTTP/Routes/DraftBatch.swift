@@ -37,6 +37,13 @@ struct DraftBatch {
     append(.check(.existence(of: key)))
   }
 
+  mutating func checkTemplates(in call: Call) async throws {
+    for case .createDatabase(let request, _) in batch.commands {
+      guard let template = request.template else { continue }
+      if let refusal = try await state(in: call).objection(toTemplate: template) { throw refusal }
+    }
+  }
+
   /// Proposes the batch, and returns one outcome for each of the client's commands.
   func propose(in call: Call) async throws -> Applied {
     if let build { return try await build.carryOut(beginningWith: batch, in: call) }

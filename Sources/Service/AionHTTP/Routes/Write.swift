@@ -119,6 +119,7 @@ extension Route {
         // Only the finished commands show for which nodes the request speaks.
         try call.requireRight(for: Operation.propose(drafted.batch).nodes)
         if Operation.propose(drafted.batch).neededRole == .admin { try call.require(.admin) }
+        try await drafted.checkTemplates(in: call)
         // Before the write, because the warnings come from trying its commands on the state.
         let cautions = await call.cautions(about: drafted.batch)
         var applied = try await drafted.propose(in: call)

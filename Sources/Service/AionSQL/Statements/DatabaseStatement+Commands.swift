@@ -18,6 +18,9 @@ extension DatabaseStatement {
       if let template = request.standardTemplate, state.database(named: template) == nil {
         request.template = nil
       }
+      if let refusal = request.template.flatMap(state.objection(toTemplate:)) {
+        throw PostgresError(SQLState(refusal.sqlState), refusal.message)
+      }
       return [.createDatabase(request, createdAt: now)]
     case .alter(let name, let options):
       let id = try Self.database(name, in: state, of: user).id

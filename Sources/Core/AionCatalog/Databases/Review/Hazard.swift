@@ -17,6 +17,7 @@ package enum Proposer {
 /// the state.
 enum Hazard {
   case databaseName(String, of: DatabaseID?)
+  case template(String)
   case nodeAddress(NodeDescriptor)
   case attributes([NodeAttributeConstraint], of: NodeID)
   case unmetPolicy(PlacementPolicy)
@@ -42,7 +43,7 @@ enum Hazard {
 
   var review: (reach: Reach, needsReports: Bool) {
     switch self {
-    case .heldDown, .finalDrop, .reusedTable, .returningDatabase, .oneCopy, .split:
+    case .heldDown, .finalDrop, .reusedTable, .returningDatabase, .oneCopy, .split, .template:
       (.fewRecords, false)
     case .databaseName, .nodeAddress, .attributes, .unmetPolicy, .shadowedTables:
       (.allNames, false)

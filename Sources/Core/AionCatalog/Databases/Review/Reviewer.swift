@@ -42,6 +42,7 @@ struct Reviewer {
   private mutating func examine(_ hazard: Hazard, of command: Command) {
     switch hazard {
     case .databaseName(let name, let id): add(state.databases().objection(toName: name, of: id))
+    case .template(let name): add(state.objection(toTemplate: name))
     case .nodeAddress(let node): add(state.nodes().objection(to: node))
     case .attributes(let attributes, let node): examineSpelling(of: attributes, on: node)
     case .unmetPolicy(let policy):

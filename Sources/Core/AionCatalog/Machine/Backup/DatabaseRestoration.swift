@@ -5,8 +5,8 @@ public import AionModel
 ///
 /// Only the catalog's records come back, of the database and of all that belongs to it, such as its
 /// tables, shards and metadata, and the policies that they name and the group lacks. The rows are
-/// on the nodes, or in a backup of the engine. If the group still keeps the dropped database, the
-/// plan undoes the drop instead.
+/// on the nodes, or in a backup of the engine. If the group still keeps the dropped database as it
+/// is in the backup, the plan undoes the drop instead.
 public struct DatabaseRestoration: Sendable {
   /// The differences between the restored database and the one in the backup.
   public struct Options: Sendable {
@@ -48,7 +48,7 @@ public struct DatabaseRestoration: Sendable {
   /// The shards that the substitute leads. They begin with the data that the substitute has: none,
   /// unless it was a learner.
   public let emptied: [ShardKey]
-  /// Whether the database comes back as it was dropped, with its rows, and not as in the backup.
+  /// Whether the database comes back with its rows, because it was still kept.
   public let undoesDrop: Bool
   /// The tables that begin without rows, because hosts delete the copies of a purged table.
   public let emptyTables: [String]
@@ -68,7 +68,8 @@ public struct DatabaseRestoration: Sendable {
   /// Plans the restoration of the database `name` into the state `current`. Changes nothing.
   ///
   /// - Throws: `unknownDatabase`, `databaseExists`, `unknownNode` (the substitute); `other` if a
-  ///   shard has no voter left; `Refusals.overLimit` if its metadata has no room.
+  ///   shard has no voter left, or if the database is kept and differs from the backup's;
+  ///   `Refusals.overLimit` if its metadata has no room.
   public init(
     of name: String, from backup: CatalogBackup, into current: ClusterSnapshot,
     _ options: Options = Options()
@@ -100,6 +101,7 @@ public struct DatabaseRestoration: Sendable {
     let isMissing = backup.snapshot.role(named: owner) != nil && current.role(named: owner) == nil
     missingOwner = isMissing ? owner : nil
     if let kept, var dropped = kept.database {
+      try Self.check(undropOf: database, in: current, gives: backup.snapshot)
       dropped.name = database.name
       self.database = dropped
       self.shards = current.keptRecords(of: .database(oldID)).filter { $0.dropped == kept.dropped }
@@ -123,12 +125,7 @@ public struct DatabaseRestoration: Sendable {
       shards.append(placed)
       contents[place] = .upsertShard(placed)
     }
-    for case (let place, .putMetadata(let key, let value, let id, _)) in contents.enumerated() {
-      guard let expiry = backup.snapshot.expiry(of: MetadataKey(database: oldID, bytes: key)) else {
-        continue
-      }
-      contents[place] = .putExpiring(key, value: value, in: id, expiry: expiry.forCopy)
-    }
+    contents.addExpiries(of: backup.snapshot, in: oldID)
     self.shards = shards
     self.contents = contents.withTables(of: backup.snapshot, in: oldID, for: current)
     if var lost = filter.lost.first {
@@ -138,6 +135,43 @@ public struct DatabaseRestoration: Sendable {
     leftOut = filter.leftOut
     emptied = filter.emptied
     self.database = database
+  }
+
+  /// Checks that an undrop would give what the backup has. Replicas may have moved.
+  private static func check(
+    undropOf database: DatabaseDescriptor, in current: ClusterSnapshot,
+    gives backup: ClusterSnapshot
+  ) throws(ClusterError) {
+    let id = database.id
+    var future = ClusterState(current)
+    let undrop = CommandBatch(.undrop(.database(id), as: database.name))
+    _ = try future.apply(undrop, at: current.applied.next).get()
+    let kept = future.snapshot
+    func tables(of state: ClusterSnapshot) -> [TableDescriptor] {
+      state.tables(in: id).map { table in
+        var table = table
+        table.version = .zero
+        return table
+      }
+    }
+    let hasSameKeys = MetadataRecord.run(in: id, of: kept).elementsEqual(
+      MetadataRecord.run(in: id, of: backup)
+    ) { one, other in
+      let (one, other) = (
+        MetadataRecord(one.key, one.value), MetadataRecord(other.key, other.value)
+      )
+      return one.key == other.key && one.entry.value == other.entry.value
+        && kept.expiry(of: one.key)?.deadline == backup.expiry(of: other.key)?.deadline
+    }
+    let hasSameTables =
+      tables(of: kept) == tables(of: backup)
+      && kept.shards(in: id).map(\.key) == backup.shards(in: id).map(\.key)
+    if hasSameKeys, hasSameTables, kept.database(id) == database { return }
+    throw .other(
+      sqlState: "55000",
+      message: "the dropped database \(id) is still kept, and differs from the backup's. To get it "
+        + "back as it was dropped, use aionctl databases undrop; to get the backup's, restore it "
+        + "with --new-id (takesNewID)")
   }
 
   /// Whether no other database has ever had the id. Nodes find their rows by it.
@@ -160,6 +194,16 @@ extension StateRecord {
 }
 
 extension [Command] {
+  /// Gives each put the expiry that its key has in the backup.
+  fileprivate mutating func addExpiries(of backup: ClusterSnapshot, in database: DatabaseID) {
+    for case (let place, .putMetadata(let key, let value, let id, _)) in enumerated() {
+      guard let expiry = backup.expiry(of: MetadataKey(database: database, bytes: key)) else {
+        continue
+      }
+      self[place] = .putExpiring(key, value: value, in: id, expiry: expiry.forCopy)
+    }
+  }
+
   /// Moves the shards of each table of ranges into the command that creates it, so that they never
   /// exist without their ranges, and begins with the policies that the running group lacks.
   fileprivate func withTables(

@@ -1,4 +1,4 @@
-import AionModel
+package import AionModel
 import AionText
 import AionWire
 
@@ -11,7 +11,9 @@ struct CreateDatabase: CatalogCommand {
 
   var levels: CommandLevels { .first }
   var proposer: Proposer { .clientOnceConfirmed }
-  var hazards: [Hazard] { [.databaseName(request.name, of: nil)] }
+  var hazards: [Hazard] {
+    [.databaseName(request.name, of: nil)] + (request.template.map { [.template($0)] } ?? [])
+  }
   var keys: CommandKeys { .catalog }
   var subjects: CommandSubjects {
     .init(databaseName: request.name, named: (ClusterRoleDescriptor.self, request.owner))
@@ -91,5 +93,20 @@ extension CreateDatabaseRequest {
   /// not exist here, the new database begins empty.
   package var standardTemplate: String? {
     template.flatMap { ["template0", "template1"].contains($0.asciiLowercased) ? $0 : nil }
+  }
+}
+
+extension ClusterSnapshot {
+  /// The command copies nothing from its template. An engine that calls it does that itself, but a
+  /// person expects a copy.
+  package func objection(toTemplate name: String) -> ClusterError? {
+    guard let id = database(named: name)?.id else { return nil }
+    guard lengthOfKeys(in: id) > .zero || !tables(in: id).isEmpty || !shards(in: id).isEmpty else {
+      return nil
+    }
+    return .other(
+      sqlState: "0A000",  // feature_not_supported
+      message: "template \(name.quoted) has keys or tables, which would not be copied; to copy a "
+        + "database, save a backup and run aionctl databases restore --as")
   }
 }
