@@ -86,6 +86,25 @@ struct WatchingTests {
     }
   }
 
+  @Test("A page's position continues its own log, and gives 410 in another")
+  func position() async throws {
+    try await withWebGroup { servers, _ in
+      let web = try WebClient(servers[0])
+      let first = try await servers[0].member.propose(put("a")).index
+      for path in ["changes", "metadata-changes"] {
+        let page = try await web.ok("GET /v1/\(path)?from=\(first)&wait=0")
+        let position = try #require(page["position"])
+        let index = try await servers[0].member.propose(put("b")).index
+        let next = try await web.ok("GET /v1/\(path)?after=\(position)&wait=0")
+        #expect(next["changes.0.index"] == "\(index)")
+        let foreign = String(repeating: "1", count: 32) + position.drop { $0 != "-" }
+        #expect(try await web("GET /v1/\(path)?after=\(foreign)&wait=0").status == 410)
+        #expect(try await web("GET /v1/\(path)?after=7").status == 400)
+        #expect(try await web("GET /v1/\(path)").status == 400)
+      }
+    }
+  }
+
   @Test("Other writes wake no client's watch, and do not compact it")
   func quiet() async throws {
     try await withWebGroup {

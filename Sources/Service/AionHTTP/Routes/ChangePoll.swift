@@ -5,8 +5,16 @@ import AionText
 
 /// One request for changes: it takes those that are there, or waits for the first one.
 final class ChangePoll: Sendable {
+  struct Start {
+    /// Nil if the request has none.
+    var index: LogIndex?
+    /// As `LogName.text`; nil for the first page.
+    var log: String?
+  }
+
   private let call: Call
   private let start: LogIndex
+  private let logName: String
   private let watch: ChangeWatch
 
   /// The changes behind this many bytes are left for the next page.
@@ -14,10 +22,19 @@ final class ChangePoll: Sendable {
   /// Polls that end at about the same time then share one confirmation by the leader.
   private static let tolerance = Duration.milliseconds(50)
 
-  init(_ interest: Interest, from start: LogIndex, in call: Call) throws {
+  init(_ interest: Interest, from start: Start, in call: Call) async throws {
+    guard let index = start.index else { throw Problem.invalid("give from, or after") }
+    func isOfThisLog() -> Bool { start.log.map(call.source.logName.matches) ?? true }
+    // A member that has just joined does not know its log's name yet.
+    if !isOfThisLog() || call.source.logName.text == nil { _ = try await call.state() }
+    guard isOfThisLog() else {
+      throw Problem(
+        410, "72000", "after is of another cluster, or from before a bootstrap; list again")
+    }
     self.call = call
-    self.start = start
-    watch = try call.source.watch(interest, from: start)
+    self.start = index
+    logName = call.source.logName.text ?? "\(call.source.cluster)"
+    watch = try call.source.watch(interest, from: index)
   }
 
   /// JSON has each value twice.
@@ -113,7 +130,8 @@ final class ChangePoll: Sendable {
         }
       }
     }
-    body.append(Array("],\"next\":\"\(next.rawValue)\"}\n".utf8))
+    let position = EventID(logName, next.previous).text
+    body.append(Array("],\"next\":\"\(next.rawValue)\",\"position\":\"\(position)\"}\n".utf8))
     var reply = Reply(type: "application/json", [])
     reply.body = body
     return reply

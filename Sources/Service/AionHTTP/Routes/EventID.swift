@@ -34,7 +34,7 @@ package struct LogName: Sendable {
   }
 }
 
-/// The value of the header `Last-Event-ID`.
+/// The value of the header `Last-Event-ID`, and the position of a long poll.
 struct EventID {
   let log: String
   let index: LogIndex
@@ -44,13 +44,14 @@ struct EventID {
     self.index = index
   }
 
-  init(_ text: String) throws {
+  init(_ text: String, complaint: String = "Last-Event-ID must be the id of an event") throws {
     let parts = text.split(separator: "-", omittingEmptySubsequences: false)
     guard parts.count == 2, let number = try Form<UInt64>.long.read(.text(String(parts[1]))) else {
-      throw Problem.invalid("Last-Event-ID must be the id of an event, unchanged")
+      throw Problem.invalid("\(complaint), unchanged")
     }
     self.init(String(parts[0]), LogIndex(number))
   }
 
-  var line: String { "id: \(log)-\(index.rawValue)\n" }
+  var text: String { "\(log)-\(index.rawValue)" }
+  var line: String { "id: \(text)\n" }
 }

@@ -8,7 +8,8 @@ extension Route {
     Property("changes", .list(of: .change)) { page in
       page.record.changes.map { Found(record: $0, state: page.state) }
     }
-    Property("next", .id, "Pass it as from.") { $0.record.through.next }
+    Property("next", .id, "The index of the next change.") { $0.record.through.next }
+    Property("position", .text, "Pass it as after.") { EventID("", $0.record.through).text }
   }
 
   static let changes = Route(
@@ -32,7 +33,8 @@ extension Route {
 
   private static let entryPage = Form<ChangePage>.shape("MetadataChangesPage") {
     Property("changes", .list(of: .metadataChange)) { $0.entries }
-    Property("next", .id, "Pass it as from.") { $0.through.next }
+    Property("next", .id, "The index of the next change.") { $0.through.next }
+    Property("position", .text, "Pass it as after.") { EventID("", $0.through).text }
   }
 
   static let metadataChanges = Route(
@@ -64,11 +66,15 @@ extension Fields {
   private static let index: Form<LogIndex> = .id
   private static let seconds = Form.count(0...APILimits.longestWait)
 
-  fileprivate func startAndWait() throws -> (LogIndex, Duration) {
-    let start = try need(
-      "from", Self.index, "The index of a list plus one, or the next of the page before.")
-    let wait = try take("wait", Self.seconds, "In seconds; 30 by default.")
-    return (max(start, 1), .seconds(wait ?? 30))
+  fileprivate func startAndWait() throws -> (ChangePoll.Start, Duration) {
+    let from = try take("from", Self.index, "For the first page: the index of a list plus one.")
+    let after = try take("after", .text, "The position of the page before; it overrides from.")
+    let wait = Duration.seconds(try take("wait", Self.seconds, "In seconds; 30 by default.") ?? 30)
+    if let after {
+      let position = try EventID(after, complaint: "after must be the position of a page")
+      return (ChangePoll.Start(index: position.index.next, log: position.log), wait)
+    }
+    return (ChangePoll.Start(index: from.map { max($0, 1) }), wait)
   }
 }
 
