@@ -66,6 +66,29 @@ struct KeyRightsTests {
     }
   }
 
+  @Test(
+    "A prefix that ends in a letter or digit covers only whole words",
+    arguments: [
+      ("tenant1", true, false), ("tenant1/", true, true), ("tenant1:a", true, true),
+      ("tenant10/", false, false), ("tenant1é", false, false),
+    ])
+  mutating func words(text: String, isKeyOwn: Bool, isPrefixOwn: Bool) {
+    let (key, tenant) = (bytes(text), Self.rights(write: "tenant1"))
+    let count = Command.check(.metadataRange(prefix: key, hasCount: 0))
+    let found = [.putMetadata(key, value: []), .deleteMetadataPrefix(key), count].map {
+      allows($0, by: tenant)
+    }
+    #expect(found == [isKeyOwn, isPrefixOwn, isPrefixOwn])
+  }
+
+  @Test("A conditional put outside the prefixes is refused as a write")
+  mutating func conditionalPut() {
+    let batch = CommandBatch([.check(.metadata([1], hasIndex: 0)), .putMetadata([1], value: [])])
+    let rights = billing
+    let error = #expect(throws: ClusterError.self) { try rights.confined(batch, using: &generator) }
+    #expect(error?.message.contains("may not write") == true)
+  }
+
   @Test("A range is allowed if and only if each key in it is")
   func ranges() {
     let letters: [UInt8] = [0, 1, 2, 254, 255]

@@ -175,7 +175,7 @@ extension Certificates {
       commandName: "client",
       abstract: "Make a certificate for a client: for aionctl, or an application.",
       discussion: """
-        With the role keys, end each prefix with a separator, because bill also covers billing/. A \
+        With the role keys, end each prefix with a separator; bill covers bill/, not billing/. A \
         prefix is not a pattern or a list, and takes no quotes, so app/* and app/,plans/ are \
         rejected. If your keys have such a character, write * as \\x2a, a comma as \\x2c, and the \
         quotes as \\x22 and \\x27. The commas in a key of parts, as in sales,/ need no escape. The \

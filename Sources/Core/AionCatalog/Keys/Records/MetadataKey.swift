@@ -84,9 +84,9 @@ extension [UInt8] {
     shellWord(first == UInt8(ascii: "-") ? #"\x2d"# + Array(dropFirst()).escaped : escaped)
   }
 
-  /// Whether this prefix ends in a letter or digit. Then it covers more than it seems to: `job` also
-  /// has the keys of `jobs-done/`.
+  /// Whether this prefix ends in a letter or digit. Then it covers more than it seems to: `job`
+  /// also has the keys of `jobs-done/`.
   package var endsInWord: Bool {
-    String(decoding: self, as: UTF8.self).last.map { $0.isLetter || $0.isNumber } == true
+    String(decoding: suffix(4), as: UTF8.self).last.map { $0.isLetter || $0.isNumber } == true
   }
 }

@@ -12,6 +12,9 @@ package import AionModel
 /// With `write=billing/ read=plans/`, a batch may check `plans/gold` and put `billing/42`. A
 /// listing of `b` is refused even if only own keys begin with it, which its answer would show.
 ///
+/// A prefix that ends in a letter or digit covers a key only where that word ends. So `tenant1` has
+/// the keys `tenant1` and `tenant1/a`, and not `tenant10/a`.
+///
 /// The check cannot be in the state machine, because released commands cannot gain checks. The
 /// member passes on only what it has encoded again (`KeyGate`). A session's id carries a hash of
 /// its owner, so checking a session needs no state, which a follower may lack.
@@ -53,9 +56,11 @@ extension KeyRights: CustomStringConvertible {
 
   /// - Parameter deed: Such as `read metadata "a"`.
   package func refusal(to deed: String) -> ClusterError {
-    .other(
+    let rule = "; after a prefix that ends in a letter or digit, a key must end or have a separator"
+    return .other(
       sqlState: "42501",  // insufficient_privilege
-      message: "the role keys may not \(deed); this credential may only \(self)")
+      message: "the role keys may not \(deed); this credential may only \(self)"
+        + ((readable + writable).contains(where: \.endsInWord) ? rule : ""))
   }
 }
 
@@ -116,16 +121,27 @@ extension KeyRights {
   }
 
   private static func covers(_ prefixes: [[UInt8]], _ key: MetadataKey) -> Bool {
-    key.database.isCluster && prefixes.contains { key.bytes.starts(with: $0) }
+    key.database.isCluster
+      && prefixes.contains { $0 == key.bytes || covered(by: $0, around: key.bytes) != nil }
+  }
+
+  /// The prefix of `key` whose keys `prefix` covers without exception; nil if there is none.
+  private static func covered(by prefix: [UInt8], around key: [UInt8]) -> [UInt8]? {
+    guard key.starts(with: prefix) else { return nil }
+    guard prefix.endsInWord else { return prefix }
+    guard let next = key.dropFirst(prefix.count).first, next < 0x80, ![next].endsInWord else {
+      return nil
+    }
+    return prefix + [next]
   }
 
   /// A range may span prefixes that adjoin, as a transaction joins two listings into one condition.
   private static func covers(_ prefixes: [[UInt8]], _ range: MetadataRange) -> Bool {
     guard range.database.isCluster else { return false }
     var rest = range
-    for prefix in prefixes.sorted(by: { $0.lexicographicallyPrecedes($1) })
-    where rest.start.starts(with: prefix) {
-      guard let end = MetadataRange(under: MetadataKey(database: .cluster, bytes: prefix)).end
+    for prefix in prefixes.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+      guard let bytes = covered(by: prefix, around: rest.start) else { continue }
+      guard let end = MetadataRange(under: MetadataKey(database: .cluster, bytes: bytes)).end
       else { return true }
       rest = rest.from(end)
       if rest.isEmpty { return true }
@@ -145,6 +161,10 @@ extension KeyRights {
     _ batch: CommandBatch, using generator: inout some RandomNumberGenerator
   ) throws(ClusterError) -> CommandBatch {
     guard !writable.isEmpty else { throw refusal(to: "write") }
+    // A conditional put is refused for its write, and not for the read of its condition.
+    for command in batch.commands {
+      if case .writes(let write) = command.keys { try check(write: write.span) }
+    }
     var confined = batch
     for (place, command) in batch.commands.enumerated() {
       if command == .openSession {
@@ -162,7 +182,8 @@ extension KeyRights {
 
   private func check(_ command: Command) throws(ClusterError) {
     switch command.keys {
-    case .writes(let write): try check(write: write.span)
+    // `confined` has checked these.
+    case .writes: break
     case .drawsNumbers(let name): try check(write: .key(name))
     case .changesIndex(let prefix): try check(write: .prefix(prefix))
     // The refusal or the success of a condition would tell of the keys that it names.
@@ -180,7 +201,8 @@ extension KeyRights {
   private func check(write span: KeySpan) throws(ClusterError) {
     let isAllowed =
       switch span {
-      case .key(let key), .prefix(let key): Self.covers(writable, key)
+      case .key(let key): Self.covers(writable, key)
+      case .prefix(let prefix): Self.covers(writable, MetadataRange(under: prefix))
       case .range(let range): Self.covers(writable, range)
       }
     guard isAllowed else { throw refusal(to: "write \(span.words)") }
