@@ -24,8 +24,8 @@ struct ShutdownLimit {
       while ContinuousClock.now < end { usleep(100_000) }
       logger.critical(
         """
-        not closed within \(Int(time / .seconds(1))) s: the disk does not answer. The process ends \
-        anyway; no acknowledged write is lost
+        not closed within \(Int(time / .seconds(1))) s: the disk does not answer, or the process \
+        lacks CPU time. It ends anyway; no acknowledged write is lost
         """)
       _exit(EX_IOERR)
     }

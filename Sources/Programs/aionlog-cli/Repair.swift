@@ -14,7 +14,10 @@ struct Repair: ParsableCommand {
 
       The new directory gets the newest intact snapshot and the entries after it, up to the first \
       lost one. Later entries are left out, because they may depend on it. --left-out writes them \
-      to a file, as a list for doing the same changes again by hand.
+      to FILE, as a list for doing the same changes again by hand. FILE.keys gets the last value \
+      that they put at each key, for aionctl metadata import. A conditional write may have been \
+      rejected, so its value goes to FILE.keys-conditional. A database's keys get files of their \
+      own, such as FILE.keys-of-2.
 
       --with names a copy of the directory, or another member's directory. Lost entries are taken \
       from there if both logs prove to be the same around them. The lost end of a closed log is \
@@ -92,9 +95,12 @@ struct Repair: ParsableCommand {
       try plan.requireWritable(data, into: into, acceptingLossFrom: accepted, now: .now)
     }
     if let leftOut {
-      let isWritten = try plan.writeLeftOut(
+      let files = try plan.writeLeftOut(
         of: directory, to: leftOut, as: format.isJSON ? .json : .text)
-      if !isWritten { StandardError.print("aionlog: no entry is left out; no file was written") }
+      if files.isEmpty { StandardError.print("aionlog: no entry is left out; no file was written") }
+      for file in files.dropFirst() {
+        StandardError.print("aionlog: wrote \(file.shown), for aionctl metadata import")
+      }
     }
     guard let into else {
       if !format.isJSON {

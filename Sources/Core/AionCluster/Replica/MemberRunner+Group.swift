@@ -128,7 +128,10 @@ extension MemberRunner {
     if effects.membership != nil { postReport() }
     for refusal in effects.refusals { delegate.refused(refusal) }
     for fault in effects.warnings { delegate.warned(fault) }
-    if effects.installed != nil { group?.report.installedSnapshots += 1 }
+    if let index = effects.installed {
+      group?.report.installedSnapshots += 1
+      post(PlaneEvent(.notice, "installed a snapshot from the leader", ["entry": "\(index)"]))
+    }
     if let membership = effects.membership { delegate.membershipChanged(membership) }
     if let contacts = effects.contacts { delegate.contactsChanged(contacts) }
     // A caller may read the status, or ask the process for its peers, as soon as it is answered.
@@ -169,6 +172,10 @@ extension MemberRunner {
     group?.stalls.note(
       Dictionary(uniqueKeysWithValues: matches), committed: status.committed, at: now)
     report.stalls = group?.stalls.durations(at: now) ?? [:]
+    if report.snapshotArrival == nil, let size = member.snapshotArrival?.size {
+      post(PlaneEvent(.notice, "receiving a snapshot from the leader", ["size": "\(size)"]))
+    }
+    report.snapshotArrival = member.snapshotArrival
     report.memberLevels = member.memberLevels
     report.unusedID = member.unusedID
     report.slowness = member.slowness

@@ -33,6 +33,8 @@ public struct ReplicaStatus: Hashable, Sendable, Codable {
   /// How long this member has handled no message and no write, because its disk does not answer or
   /// a large snapshot is being installed; nil while it works.
   package var ownStall: Duration?
+  /// The progress of a snapshot from the leader, in words; nil while none arrives.
+  package var snapshotProgress: String?
 }
 
 extension ReplicaStatus {

@@ -107,6 +107,7 @@ extension ReplicatedControlPlane {
       installedSnapshots: group.installedSnapshots, wonElections: group.wonElections,
       recoveringMembers: group.recoveringMembers, stalls: group.stalls,
       featureLevel: catalog.snapshot.featureLevel, memberLevels: group.memberLevels)
+    status.snapshotProgress = group.snapshotArrival.map { "\($0.received) of \($0.size)" }
     status.note(
       silence: board.silence(at: .now), limit: max(.seconds(2), group.electionTimeout * 2))
     return status

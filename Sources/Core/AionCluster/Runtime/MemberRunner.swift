@@ -244,6 +244,8 @@ struct MemberRunner: ~Copyable {
   @inline(never)
   private mutating func reportFaults() {
     if member.isDiskFull, !effects.warnings.isEmpty { try? queue.submit(.checkFiles) }
+    // The error of a write must not advise a new opening if that would begin an empty store.
+    if member.fault != nil, !effects.replies.isEmpty { checkFiles() }
     // The delegate of a group has functions for these.
     guard !isInGroup else { return }
     for fault in effects.warnings {

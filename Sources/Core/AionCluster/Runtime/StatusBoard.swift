@@ -15,6 +15,7 @@ final class StatusBoard: Sendable {
     var isIntroduced = false
     var refusedEnvelopes = 0
     var installedSnapshots = 0
+    var snapshotArrival: SnapshotArrival?
     var wonElections = 0
     var knownReplicas: [ReplicaID] = []
     var firstIncarnations: [Incarnation] = []

@@ -8,16 +8,16 @@ import AionCluster
 
 extension RepairPlan {
   /// Writes the entries that are left out to a new file, as `aionlog dump` prints them, so that a
-  /// person can repeat the changes.
+  /// person can repeat the changes. The values that they put go into files beside it.
   ///
   /// - Parameters:
   ///   - path: The damaged directory.
   ///   - file: Must not exist yet.
-  /// - Returns: Whether there are such entries. Without them, no file is created.
+  /// - Returns: The files; none if there are no such entries.
   package func writeLeftOut(
     of path: String, to file: String, as form: EntryWriter.Form
-  ) throws -> Bool {
-    guard let leftOut else { return false }
+  ) throws -> [String] {
+    guard let leftOut else { return [] }
     var options = EntryDump.Options()
     (options.form, options.from, options.to) = (form, leftOut.lowerBound, leftOut.upperBound)
     let url = URL(fileURLWithPath: file)
@@ -28,7 +28,13 @@ extension RepairPlan {
     var dump = try EntryDump(of: try DataDirectory(path: path), options) { list.write($0) }
     _ = try dump.run()
     try list.finish()
-    return true
+    let files = try LeftOutKeys(of: try DataDirectory(path: path), in: leftOut).files
+    for (ending, lines) in files {
+      let keys = NewFile(try folder.create(url.lastPathComponent + ending))
+      keys.write(lines)
+      try keys.finish()
+    }
+    return [file] + files.keys.sorted().map { file + $0 }
   }
 }
 

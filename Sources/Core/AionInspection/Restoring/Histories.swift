@@ -35,6 +35,20 @@ package struct Histories {
     return states.sorted { rank($0) > rank($1) }.first { missed(by: $0).isEmpty }
   }
 
+  /// The state that would be the newest without some files of `snapshot save`, if those are only
+  /// older. They name no bootstrap, so nothing proves that once the log has moved on.
+  package var newestButForSavedFiles: SavedState? {
+    guard let last = states.max(by: { $0.index < $1.index }), let time = last.time else {
+      return nil
+    }
+    let isOnlyOlder = missed(by: last).allSatisfy { old in
+      old.member == nil && old.foundings.isEmpty && old.cluster == last.cluster
+        && old.index < last.index && old.time.map { $0 <= time } == true
+        && (last.member == nil || digest(last, old.index) == nil)
+    }
+    return isOnlyOlder ? last : nil
+  }
+
   /// The states that may have writes which this one lacks.
   package func missed(by taken: SavedState) -> [SavedState] {
     var missed = states.filter { $0.path != taken.path }

@@ -101,6 +101,12 @@ package struct RestoreChoice {
       throw .unusableBackup(reasons.joined(separator: "; "))
     }
     guard let newest = search.histories.newest else {
+      if let later = search.histories.newestButForSavedFiles {
+        throw refusal(
+          "\(later.path) is newer than the backup, but its log no longer shows that it continues "
+            + "it. To go back to the backup, add --exactly; for the newest data, name only that, "
+            + "and add --exactly:", search)
+      }
       throw refusal(
         "these histories may differ, as after a rollback, a second bootstrap or an earlier "
           + "restore. Name the right one, and add --exactly:", search)

@@ -1,5 +1,5 @@
 import AionLog
-import AionModel
+package import AionModel
 import AionRaft
 
 /// A snapshot that a leader sends, and that is not yet installed.
@@ -197,5 +197,18 @@ extension RaftCore {
     metadata.position.index <= committed
       || term(at: metadata.position.index) == metadata.position.term
       || !metadata.membership.contains(id)
+  }
+}
+
+/// How much of a snapshot from the leader has arrived.
+package struct SnapshotArrival: Sendable {
+  package var received: ByteCount
+  package var size: ByteCount
+}
+
+extension Node {
+  /// Nil unless a snapshot is being received or read.
+  package var snapshotArrival: SnapshotArrival? {
+    received.map { SnapshotArrival(received: $0.file.synced, size: $0.file.id.size) }
   }
 }

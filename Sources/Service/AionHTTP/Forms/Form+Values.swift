@@ -168,8 +168,9 @@ extension Form<[UInt8]> {
 
 extension Form<WallTime> {
   /// A time without a zone is refused, because it would probably be meant as local time.
-  static let time = string("a time with its zone, such as \"2030-01-31T12:00:00Z\"", sample: .epoch)
-  { text in
+  static let time = string(
+    "a time with its zone between 1970 and 2262, such as \"2030-01-31T12:00:00Z\"", sample: .epoch
+  ) { text in
     guard WrittenTime(text)?.offset != nil, let time = WallTime(written: text), time >= .epoch
     else { return nil }
     return WallTime(sinceEpoch: .milliseconds(time.sinceEpoch.wholeMilliseconds))

@@ -108,6 +108,9 @@ package struct MemberHealth: Sendable {
         return MemberProblem(
           .empty, "\(ServiceStatus.fullDiskWords), so it cannot store its group's state")
       }
+      if let progress = status.snapshotProgress {
+        return MemberProblem(.empty, "it is receiving a snapshot from the leader: \(progress)")
+      }
       let advice =
         identity.address.isEmpty
         ? "--advertise must say where the other members reach it"
