@@ -25,7 +25,7 @@ struct Usage: ParsableCommand {
 
   func run() throws {
     try reportingFaults {
-      let (state, prefix, database) = try selection.read()
+      let (state, prefix, database) = try Activity.during("replaying the log", selection.read)
       let usage = PrefixUsage(of: state.snapshot, under: prefix, in: database, limit: Int(limit))
       var output = Output()
       output.line(format.isJSON ? usage.fields.description : usage.words)

@@ -1,4 +1,5 @@
 import AionInspection
+import AionOutput
 import ArgumentParser
 
 struct Verify: ParsableCommand {
@@ -20,7 +21,9 @@ struct Verify: ParsableCommand {
 
   func run() throws {
     try reportingFaults(json: subject.format.isJSON) {
-      let report = try VerifyReport(examining: subject.directory)
+      let report = try Activity.during("verifying") {
+        try VerifyReport(examining: subject.directory)
+      }
       var output = Output()
       if subject.format.isJSON {
         try output.json(report)

@@ -1,6 +1,7 @@
 import AionCatalog
 import AionModel
 import AionRaft
+import AionText
 
 /// The last value that a range of entries puts at each key, as files for `aionctl metadata import`.
 ///
@@ -13,6 +14,7 @@ struct LeftOutKeys {
     var stream = try EntryStream(
       of: data, after: range.lowerBound.previous, through: range.upperBound, passesDamage: true)
     while let run = try stream.next() {
+      guard run.fate != .overwritten else { continue }
       for entry in run.entries where range.contains(entry.index) {
         guard case .command(let bytes) = entry.payload,
           let batch = try? CommandBatch(decoding: bytes)

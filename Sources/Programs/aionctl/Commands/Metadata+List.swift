@@ -97,6 +97,9 @@ extension Metadata {
       let count = try await store.read(reading) { plane in
         try await plane.ask(CountQuery(of: bounds.range(in: place.id(on: plane))))
       }
+      if store.printing.format == .table, StandardOutput.width == nil {
+        return StandardOutput.print("\(count)")
+      }
       store.printing.print(Sheet(columns: ["keys"], rows: [[.number(UInt64(count))]]))
     }
   }

@@ -15,7 +15,7 @@ extension Metadata {
         size of the keys of dropped databases, which may take as much again. Setting the quota \
         needs the role admin. A member whose memory or disk is too small for it warns here, and in \
         aionctl status.
-        """)
+        """, aliases: ["quota", "usage"])
 
     private static let form = ValueForm<ByteCount>.byteCount(.zero...Limits.largestMetadataRoom)
 

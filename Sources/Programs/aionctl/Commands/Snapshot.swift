@@ -39,6 +39,8 @@ struct Snapshot: AsyncParsableCommand {
     private var connection: Connection { store.connection }
 
     func run() async throws {
+      let activity = Activity("saving")
+      defer { activity.end() }
       let backup = try await backup()
       let snapshot = backup.snapshot
       var length = 0
@@ -51,6 +53,7 @@ struct Snapshot: AsyncParsableCommand {
       } else {
         try NamedFile.write(chunks: chunks, to: file, isSecret: true)
       }
+      activity.end()
       var sheet = Sheet("index", "version", "epoch", "digest", "bytes")
       sheet.add(
         .number(snapshot.applied.rawValue), .number(snapshot.catalogVersion.rawValue),
@@ -234,7 +237,8 @@ extension Snapshot {
     @OptionGroup var printing: Printing
 
     func run() throws {
-      let backup = try CatalogBackup(file: file, keeping: .allButKeys)
+      var keys = 0
+      let backup = try CatalogBackup(file: file, keeping: .allButKeys) { keys = $0 }
       if let refusal = refusal(of: backup) {
         Message.print("aionctl: \(file): \(refusal)")
         throw ExitCode(1)
@@ -243,12 +247,13 @@ extension Snapshot {
         Message.print("aionctl: \(file): \(backup.unconfirmedWords)")
       }
       let snapshot = backup.snapshot
-      var sheet = Sheet("saved", "cluster", "index", "databases", "nodes", "shards", "digest")
+      var sheet = Sheet(
+        "saved", "cluster", "index", "databases", "nodes", "shards", "keys", "digest")
       sheet.add(
         .text(backup.savedAt?.description ?? "unknown"),
         .text(backup.cluster?.description ?? "unknown"), .number(snapshot.applied.rawValue),
         .number(UInt64(snapshot.databases().count)), .number(UInt64(snapshot.nodes().count)),
-        .number(UInt64(snapshot.shardCount)), .text("\(snapshot.digest)"))
+        .number(UInt64(snapshot.shardCount)), .number(UInt64(keys)), .text("\(snapshot.digest)"))
       // Scripts take the digest from the last column of the table.
       if printing.format == .json {
         sheet.add(column: "unconfirmed", [.flag(backup.isUnconfirmed)])
@@ -281,8 +286,13 @@ extension CatalogBackup {
 
   /// Reads a file from `snapshot save`.
   ///
+  /// - Parameter noteKeys: Gets the number of keys in the file, kept or not.
   /// - Throws: `ExitCode`, after the reason was printed to standard error.
-  init(file: String, keeping kept: SnapshotDecoder.Kept = .all) throws {
+  init(
+    file: String, keeping kept: SnapshotDecoder.Kept = .all, noteKeys: (Int) -> Void = { _ in }
+  ) throws {
+    let activity = Activity("reading the backup")
+    defer { activity.end() }
     var head: ArraySlice<UInt8>?
     do {
       var decoder = BackupDecoder(keeping: kept)
@@ -294,6 +304,7 @@ extension CatalogBackup {
       }
       if let refusal { throw refusal }
       self = try decoder.finish()
+      noteKeys(decoder.keyCount)
       if !isChecked { Message.print("aionctl: \(file): \(Self.uncheckedWords)") }
     } catch TextFileFault.unreadable(_, let number) {
       Message.print("aionctl: \(file): \(OutputFailure(number))")

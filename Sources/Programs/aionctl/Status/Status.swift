@@ -135,7 +135,7 @@ struct Status: AsyncParsableCommand {
       lines =
         headline + causesFirst + problems.filter { !causesFirst.contains($0) } + tolerance + figures
     } else {
-      lines = (figures + problems).isEmpty ? [] : headline + tolerance + figures + problems
+      lines = headline + ((figures + problems).isEmpty ? [] : tolerance + figures + problems)
     }
     let leftOver = statuses.compactMap { status in
       status.leftOverBackups.map { "\(status.replica.name): \($0)".shown }

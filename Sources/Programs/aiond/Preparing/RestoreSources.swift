@@ -25,6 +25,8 @@ struct RestoreSources: ParsableArguments {
     var choice = RestoreChoice(among: paths, by: rule) { StandardError.print("aiond: \($0.shown)") }
     choice.dataDirectory = server?.directory
     choice.backupFolder = server?.storage.backups?.folder
+    let activity = Activity("restoring")
+    defer { activity.end() }
     var report = try restoration.run(now: .now, reading: choice.backup)
     if let folder = report.setAside {
       // The advice to repair the old data must name its new place.

@@ -37,6 +37,7 @@ extension Console {
       try take("node", .node), try self.table(named: "table"), try self.shard(named: "shard"),
       target["text"]
     )
+    var builds: Set<IndexDefinition> = []
     let (changes, older) = try recentChanges(
       before: try take("before", .id) ?? state.applied.next
     ) { change in
@@ -51,6 +52,10 @@ extension Console {
           change.summary.topics.contains(.node(node)) || commands.contains { $0.concerns(node) }
         }) != false
       else { return false }
+      // Only the newest step of a build.
+      if text == nil, case .buildIndex(let index)? = commands.last {
+        return builds.insert(index).inserted
+      }
       // Renewals would fill the page, so they show only in a search.
       return text.map {
         """

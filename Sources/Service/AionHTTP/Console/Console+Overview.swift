@@ -30,7 +30,10 @@ extension Console {
       "Shards": ofShards("\(health.total)"),
       "Disks": health.space.map { "<a href=\"/console/nodes\">\($0.disks.percentUsed) % used</a>" },
       "Changing": ofShards("<a href=\"/console/moving\">\(state.shardChanges().count)</a>"),
-      "Last backup": "\(members.compactMap(\.lastBackup).max()?.description ?? "none")",
+      "Last backup": members.compactMap(\.lastBackup).max().map { time in
+        let text = time.description
+        return "<time>\(text.prefix(10))</time> <time>\(text.dropFirst(11).prefix(5)) UTC</time>"
+      } ?? "none",
     ])
     let body: [HTML] = [
       "<p class=\"verdict \(worst)\">\(worst.mark)\(verdict.level.headline)\(tolerance)</p>",
@@ -42,7 +45,7 @@ extension Console {
     return Content(title: "Overview", body: "\(body)")
   }
 
-  private func row(of finding: ClusterVerdict.Finding) -> HTML {
+  func row(of finding: ClusterVerdict.Finding) -> HTML {
     var text: HTML = "\(finding.text.asSentence)"
     var command: String?
     switch finding.subject {

@@ -40,11 +40,21 @@ extension Console {
     }
     let kept: HTML = name.map { "<input type=\"hidden\" name=\"cause\" value=\"\($0)\">" } ?? ""
     let inputs = [("table", "Table"), ("node", "Node")].map(input)
-    let none: HTML = found.isEmpty ? "<section>\(HTML.note("None."))</section>" : ""
+    let isFiltered = cause != nil || node != nil || target["table"] != nil
+    let findings = isFiltered ? [] : findingsBesideShards.map(row)
+    let others: HTML = findings.isEmpty ? "" : "<ul class=\"findings\">\(findings)</ul>"
+    let none: HTML =
+      found.isEmpty && findings.isEmpty ? "<section>\(HTML.note("None."))</section>" : ""
     return Content(
       title: "Shards \(cause?.heading ?? "with problems")",
-      body: "<form>\(kept)\(inputs)<button>Filter</button></form>\(sections)\(none)",
+      body: "\(others)<form>\(kept)\(inputs)<button>Filter</button></form>\(sections)\(none)",
       isRefreshed: shards.count <= Self.refreshedShardLimit)
+  }
+
+  /// Such as a member that is down, or a store that is full.
+  private var findingsBesideShards: [ClusterVerdict.Finding] {
+    let findings = source.facts(of: state, by: watch).judged().verdict.findings
+    return findings.prefix(20).filter { $0.subject == .members || $0.subject == .other }
   }
 
   /// The shards with one cause, the oldest first. Those that need the same are explained once.

@@ -100,6 +100,7 @@ struct ConsoleAsset {
     pre { margin: 0; font: .85rem ui-monospace, monospace; white-space: pre-wrap }
     dl { display: flex; flex-wrap: wrap; gap: .8rem 2.5rem; margin: 0 } dd { margin: 0 }
     .totals dl { gap: .8rem } .totals dl div { flex: 1 1 8rem; padding: .8rem 1.2rem }
+    .totals time { white-space: nowrap }
     .totals dd { font-size: 1.5rem; font-weight: 600 } .totals a { color: inherit }
     .remedy { padding: .7rem 0; border-top: 1px solid var(--line) }
     .remedy dl { display: grid; gap: .3rem } h2 .badge, h2 code { font-weight: 400 }

@@ -16,6 +16,8 @@ package struct BackupDecoder {
   private var checksum: UInt32 = 0
   /// Whether the last field is the trailer for all bytes before it.
   private var isSealed = false
+  /// The number of keys so far, without those of dropped databases.
+  package private(set) var keyCount = 0
 
   package init(keeping kept: SnapshotDecoder.Kept = .all) { records.kept = kept }
 
@@ -88,7 +90,9 @@ package struct BackupDecoder {
           break
         }
         last = last.upperBound..<reader.offset
-        guard let field = try again.next(), field.number == SnapshotField.origin else { continue }
+        guard let field = try again.next() else { continue }
+        if field.number == MetadataRecord.kind.field { keyCount += 1 }
+        guard field.number == SnapshotField.origin else { continue }
         var nested = try again.message(field)
         let found = try Origin(from: &nested)
         if origin.digest == nil { origin = found }
