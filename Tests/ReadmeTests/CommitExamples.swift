@@ -53,7 +53,8 @@ struct Coordinator<Plane: TxnCoordinator & CommandProposer> {
       guard case .multiShardWrite(let owner, _) = record.scope, owner == node else { continue }
       do {
         try await finish(record.id)
-      } catch Refusals.transactionInDoubt {
+      } catch {
+        guard case Refusals.transactionInDoubt = error else { throw error }
         inDoubt.append(record.id)
       }
     }

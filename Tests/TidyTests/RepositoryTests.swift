@@ -111,7 +111,7 @@ struct RepositoryTests {
 
   @Test("The list of errors has every SQLSTATE of the sources, and no other")
   func errorCodes() throws {
-    let page = "Docs/Reference/Semantics.md"
+    let page = "Docs/Reference/Errors.md"
     let code = #/\b(?:ZA\d{3}|XX\d{3}|\d[0-9A-Z]{4})\b/#
     let quoted = #/"(ZA\d{3}|XX\d{3}|\d[0-9A-Z]{4})"/#
     // The first cell of a row, such as | 25001, 25P01 | … |

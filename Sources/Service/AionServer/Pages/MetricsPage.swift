@@ -94,7 +94,7 @@ extension MetricsPage {
       "Commit index: the last log entry known to be on a majority.",
       storage.committedIndex)
     page.single(
-      "aion_raft_applied_index", .gauge, "Index of the last log entry applied to the catalog.",
+      "aion_raft_applied_index", .gauge, "Index of the last log entry applied to the state.",
       storage.appliedIndex)
     page.single("aion_raft_last_index", .gauge, "Index of the last log entry.", storage.lastIndex)
     page.single(
