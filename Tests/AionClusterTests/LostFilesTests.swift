@@ -77,6 +77,22 @@ struct LostFilesTests {
     #expect(plane.status().lostFiles?.contains("for restore(_:into:)") == true)
   }
 
+  @Test("The first write that fails names the rescued state, and advises no new opening")
+  func firstFailure() async throws {
+    let moved = "\(folder.folder)/moved"
+    try FileManager.default.moveItem(atPath: folder.path, toPath: moved)
+    try FileManager.default.removeItem(atPath: moved)
+    var random = SplitMix64(seed: 2)
+    let error = await #expect(throws: ClusterError.self) {
+      while true {
+        try await plane.putMetadata(
+          [100], value: (0..<3_000).map { _ in .random(in: 0...255, using: &random) })
+      }
+    }
+    #expect(error?.message.contains("rescued-") == true, "\(String(describing: error))")
+    await plane.close()
+  }
+
   @Test("Old segments that a snapshot covers may go")
   func history() async throws {
     unlink(try files(".log")[0])

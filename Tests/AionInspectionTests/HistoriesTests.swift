@@ -48,6 +48,18 @@ struct HistoriesTests {
         == "new")
   }
 
+  @Test("A file of snapshot save that is only older is told from another history")
+  func onlyOlder() {
+    func later(_ old: SavedState, replayed: String? = nil) -> String? {
+      Histories(of: [old, directory("data", 900, at: 5)], origins: [:]) { _, _ in replayed }
+        .newestButForSavedFiles?.path
+    }
+    #expect(later(backup("file", 500, at: 1, founding: nil)) == "data")
+    #expect(later(backup("file", 500, at: 9, founding: nil)) == nil)
+    #expect(later(backup("file", 500, at: 1, founding: 8)) == nil)
+    #expect(later(backup("file", 500, at: 1, founding: nil), replayed: "other") == nil)
+  }
+
   @Test("An emptied group never passes for the newest", arguments: [3, 900] as [UInt64])
   func emptied(index: UInt64) {
     let real = backup("real", 500, at: 1)

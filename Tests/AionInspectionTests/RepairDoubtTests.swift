@@ -237,6 +237,26 @@ struct RepairDoubtTests {
     }
   }
 
+  @Test("The values of the entries that are left out go into files for an import")
+  func values() throws {
+    let shop = try replaced(105)
+    let batch = try #require(try shop.batches().last { $0.first == 105 })
+    let later: [Command] = [
+      .putMetadata([97], value: [49]), .putMetadata([97], value: [50]),
+      .putMetadata([98], value: [49]), .deleteMetadata([98]),
+      .putMetadata([99], value: [51], expecting: 7), .putMetadata([100], value: [52], in: 2),
+    ]
+    for command in later { try shop.write([CommandBatch(command)], term: 3, commit: 102) }
+    try shop.damage(batch.file, at: batch.offset + batch.length - 1)
+    let list = shop.path + ".txt"
+    shop.others = try RepairPlan(for: try shop.data())
+      .writeLeftOut(of: shop.path, to: list, as: .text)
+    #expect(shop.others == ["", ".keys", ".keys-conditional", ".keys-of-2"].map { list + $0 })
+    let lines = try shop.others.dropFirst().map { try String(contentsOfFile: $0, encoding: .utf8) }
+    let expected = [("a", 2), ("c", 3), ("d", 4)].map { #"{"key":"\#($0)","text":"\#($1)"}"# }
+    #expect(lines == expected.map { $0 + "\n" })
+  }
+
   @Test("What is lost is told with its time, and what is left out is written to a new file")
   func list() throws {
     let shop = try replaced(110)
@@ -249,14 +269,14 @@ struct RepairDoubtTests {
     let line = "lost       entry 105, which may have been acknowledged, " + times
     #expect(plan.lines(for: shop.path).contains(line), "\(plan.lines(for: shop.path))")
 
-    #expect(try plan.writeLeftOut(of: shop.path, to: file, as: .text))
+    #expect(try plan.writeLeftOut(of: shop.path, to: file, as: .text) == [file])
     let list = try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n")
     #expect(list.count == 6)
     #expect(list.last?.contains("upsert node node-110 at") == true, "\(list)")
     #expect(throws: FileError.self) { try plan.writeLeftOut(of: shop.path, to: file, as: .text) }
     let intact = try replaced(110)
     let whole = try RepairPlan(for: try intact.data())
-    #expect(try !whole.writeLeftOut(of: intact.path, to: file + ".none", as: .text))
+    #expect(try whole.writeLeftOut(of: intact.path, to: file + ".none", as: .text).isEmpty)
     #expect(!FileManager.default.fileExists(atPath: file + ".none"))
   }
 }
