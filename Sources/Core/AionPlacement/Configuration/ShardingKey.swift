@@ -17,14 +17,14 @@ public enum ShardingKey: String, Hashable, Sendable, CaseIterable {
   case leasePreferences = "lease_preference_attributes"
   case spreadAttributes = "placement_spread_attributes"
 
-  public static let filePrefix = "distributed.sharding."
-  public static let environmentPrefix = "AIONDB_SHARDING_"
+  package static let filePrefix = "distributed.sharding."
+  package static let environmentPrefix = "AIONDB_SHARDING_"
 
   /// `distributed.sharding.replication_factor`
-  public var fileName: String { Self.filePrefix + rawValue }
+  package var fileName: String { Self.filePrefix + rawValue }
 
   /// `AIONDB_SHARDING_REPLICATION_FACTOR`
-  public var environmentName: String { Self.environmentPrefix + rawValue.uppercased() }
+  package var environmentName: String { Self.environmentPrefix + rawValue.uppercased() }
 }
 
 /// The keys of sharding's configuration for new tables. They have the same prefixes as those of
@@ -37,5 +37,5 @@ public enum NewTableKey: String, Hashable, Sendable, CaseIterable {
 
   public var fileName: String { ShardingKey.filePrefix + rawValue }
 
-  public var environmentName: String { ShardingKey.environmentPrefix + rawValue.uppercased() }
+  package var environmentName: String { ShardingKey.environmentPrefix + rawValue.uppercased() }
 }

@@ -60,7 +60,7 @@ public struct NodeObservation: Hashable, Sendable {
   public var progress: NodeProgress
   /// The logs in which the node has fallen back and not caught up again, with its positions before.
   /// Its replicas of these logs may have lost data.
-  public var fallenFrom: NodeProgress
+  package var fallenFrom: NodeProgress
 
   /// The positions that the node has stopped reporting.
   var gaps: [ReplicatedLog: PositionGap] = [:]

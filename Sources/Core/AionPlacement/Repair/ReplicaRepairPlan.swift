@@ -13,7 +13,7 @@ public struct ReplicaRepairPlan: Hashable, Sendable, Codable, CustomStringConver
   public let handover: LeaderHandover?
   /// The required attribute that the node of the reason's cause lacks; nil if its replica goes for
   /// another reason, such as a drain.
-  public let missingAttribute: NodeAttributeConstraint?
+  package let missingAttribute: NodeAttributeConstraint?
   /// Whether the learner that the plan drops goes because it has made no progress.
   var givesUpLearner = false
   var spaceCause: SpaceCause?

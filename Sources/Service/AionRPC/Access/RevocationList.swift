@@ -8,7 +8,7 @@ import AionText
 /// (`TextFile`). Numbers are hexadecimal; one of 16 to 40 decimal digits also counts as decimal.
 public struct RevocationList: Sendable, Equatable {
   /// The serial numbers of the certificates.
-  public private(set) var serials: Set<CertificateSerial> = []
+  package private(set) var serials: Set<CertificateSerial> = []
   private var decimals: Set<CertificateSerial> = []
 
   /// An empty list.

@@ -24,7 +24,7 @@ public struct ConnectionLimits: Hashable, Sendable {
   public var snapshotBytesPerSecond = 128 << 20
   /// The pause before the next attempt to reach a member: at most the lower bound after the first
   /// failure, and twice as long after each further one, up to the upper bound.
-  public var redialPauses = Duration.milliseconds(50)...Duration.milliseconds(500)
+  package var redialPauses = Duration.milliseconds(50)...Duration.milliseconds(500)
   /// After this long without data a side checks whether the other is alive; after twice as long it
   /// closes the connection.
   public var keepAlive = Duration.seconds(10)

@@ -8,14 +8,14 @@ extension ServiceStatus {
   /// Counters of streams since the start of the member.
   public struct Streams: Hashable, Sendable, Codable {
     public var started: UInt64
-    public var succeeded: UInt64
+    package var succeeded: UInt64
     public var failed: UInt64
     /// The streams among `started` that were not the first from or to the same process.
-    public var reconnects: UInt64
+    package var reconnects: UInt64
     /// Bytes of changes.
     public var bytes: UInt64
     /// The receivers' reports of their position.
-    public var statusUpdates: UInt64
+    package var statusUpdates: UInt64
 
     package init(
       started: UInt64 = 0, succeeded: UInt64 = 0, failed: UInt64 = 0, reconnects: UInt64 = 0,

@@ -20,7 +20,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
     /// other members.
     public var matched: LogIndex?
     /// The highest feature level that it knows; nil while it does not answer.
-    public var knownLevel: FeatureLevel?
+    package var knownLevel: FeatureLevel?
 
     package init(peer: PeerIdentity, votes: Bool, matched: LogIndex? = nil) {
       self.peer = peer
@@ -33,17 +33,17 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   public struct Drain: Hashable, Sendable, Codable {
     public var node: NodeID
     /// Replicas that are still on it, of all databases; with 0 the node can be removed.
-    public var replicasLeft: Int
+    package var replicasLeft: Int
     /// The obstacle that keeps replicas on it, and what to do; nil while the drain goes on.
     public var obstacle: String?
     /// Whether the obstacle is only that the leader moves no replicas automatically. The engine or
     /// an operator may be moving them.
-    public var isManual = false
+    package var isManual = false
     /// The progress of one of its shards' copies, in words. Only the leader knows it.
     package var activity: String?
 
     /// Whether the node cannot become empty before somebody removes the obstacle.
-    public var isBlocked: Bool { obstacle != nil && !isManual }
+    package var isBlocked: Bool { obstacle != nil && !isManual }
 
     package init(node: NodeID, replicasLeft: Int, obstacle: String? = nil) {
       self.node = node
@@ -103,7 +103,7 @@ public struct ServiceStatus: Hashable, Sendable, Codable {
   /// Nodes that are being drained, by name.
   public var drains: [Drain] = []
   /// The nodes that have voters although they lack an attribute that this member requires.
-  public var unfitNodes: [UnfitNode] = []
+  package var unfitNodes: [UnfitNode] = []
   /// PostgreSQL clients that follow the catalog here; nil where the member has no address for them.
   public var followers: Streams?
   /// A PostgreSQL whose standbys are on nodes; nil where the member asks none.
