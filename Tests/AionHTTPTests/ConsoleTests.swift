@@ -44,12 +44,13 @@ struct ConsoleTests {
     try await withWebGroup { servers, _ in
       let web = try WebClient(servers[0])
       for number in 1...3 { try await web.ok("PUT /v1/metadata/u/\(number)", "{'text':'{}'}") }
-      let index = try IndexDefinition(prefix: Array("u/".utf8), by: "mail")
+      let index = try IndexDefinition(prefix: Array("u/".utf8), by: "mail:optional")
       for _ in 1...3 { _ = try await servers[0].client.propose(.buildIndex(index)) }
       let changes = try await web.ok("GET /console/changes").raw.text
       #expect(changes.ranges(of: "mail").count == 1)
       #expect(try await web.ok("GET /console/problems").raw.text.contains("None."))
-      _ = try await servers[0].client.propose(.setMetadataRoom(ByteCount(1)))
+      _ = try await servers[0].client.propose(
+        .setMetadataRoom(servers[0].member.snapshot().metadataLength))
       try await keepLooking(for: "the finding") {
         try await !web.ok("GET /console/problems").raw.text.contains("None.")
       }

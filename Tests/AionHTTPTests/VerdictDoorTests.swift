@@ -26,7 +26,8 @@ struct VerdictDoorTests {
     }
   }
 
-  @Test("At a terminal, a healthy group without shards has a verdict", .needs("script"))
+  @Test(
+    "At a terminal and in a pipe, a healthy group without shards has a verdict", .needs("script"))
   func healthy() async throws {
     try await withWebGroup { servers, _ in
       let line = "\(try #require(Program.find("aionctl"))) status -s \(servers[0].address)"
@@ -34,7 +35,7 @@ struct VerdictDoorTests {
         try await Program.run("script", ["-qec", "stty cols 120; " + line, "/dev/null"]).output
           .contains("All is well")
       }
-      #expect(try await !servers[0].aionctl("status").contains("All is well"))
+      #expect(try await servers[0].aionctl("status").contains("All is well"))
     }
   }
 

@@ -98,7 +98,9 @@ struct UndoCounterTests {
     #expect((log.state.snapshot.metadata([0x6E])?.expiry != nil) == isAskedAgain)
     #expect(try log.plan(mistake).lines == [])
     #expect(try log.plan(mistake).doubtfulUndo == nil)
-    #expect(try log.plan(ChangeSelection(4...4)).lines == ["n-1"])
+    // Only a put removes an expiry, and no addition is taken back under a put.
+    let later = try log.plan(ChangeSelection(4...4)).lines
+    #expect(later == [isAskedAgain ? "n-1" : "n: written since"])
   }
 
   @Test("An addition stays if all other keys of its transaction do")

@@ -101,7 +101,9 @@ struct IndexBuildTests {
     let (fixture, folder) = (Checkout.file("fixtures/releases/0.9.0"), members.folder + "/a")
     try FileManager.default.copyItem(atPath: fixture.path + "/member", toPath: folder)
     guard isMember else {
-      return try await withDurableControlPlane(at: folder) { store in
+      var configuration = DurableConfiguration()
+      configuration.nodeID = "a"
+      return try await withDurableControlPlane(at: folder, configuration: configuration) { store in
         try await check(store)
         let warning = await store.events().first { $0.message == "an index has misplaced rows" }
         #expect(warning?.fields["reason"]?.contains(#""job2/unix", "job2/offset""#) == true)

@@ -34,10 +34,10 @@ final class KeyToolTests {
       }
       #expect(try await server.metadata("list j/ --by s,n", exiting: 1).contains("index create"))
       let refusal = try await server.metadata("index create j/ --by n --unique", exiting: 1)
-      #expect(refusal.contains(#""j/b" and metadata "j/d""#))
+      #expect(refusal.contains(#""j/b" and "j/d""#))
       try await server.metadata("index create j/ --by s,n")
       let indexes = try await server.metadata("index list --json")
-      #expect(indexes.contains(#"{"built":true,"by":"s,n","prefix":"j/","unique":false}"#))
+      #expect(indexes.contains(#"{"built":true,"by":"s,n","bytes":708,"prefix":"j/","rows":4,"#))
       let rows = try await server.metadata(#"list j/ --by s,n --equal "new" --before 200"#)
       #expect(rows.matches(of: #/j/(.)/#).map(\.1) == ["b", "d", "a"])
       for wrong in ["--by s,n --equal new", "--from 1", "--by s:time", "--by s --after a"] {
@@ -59,7 +59,7 @@ final class KeyToolTests {
         let run = try await server.aionctl("metadata index create j/ --by n")
         let shown = run.errors.matches(of: #/(\d+%: \d+) of 5000 keys/#).map { String($0.1) }
         #expect(shown == expected)
-        #expect(run.errors.hasSuffix("is built\n"))
+        #expect(run.errors.hasSuffix("is built, and has 5000 rows\n"))
       }
     }
   }

@@ -123,6 +123,18 @@ struct SecondClusterTests {
     await members.close([stranger] + others)
   }
 
+  @Test("While it listens, a client that gives up at a hang-up waits for it")
+  func earlyClient() async throws {
+    defer { members.remove() }
+    async let server = members.start("a", at: addresses[0], .alone) {
+      $0.limits.redialPauses = .seconds(1) ... .seconds(3)
+    }
+    let told = try await Program.run(
+      "aionctl", ["metadata", "put", "a", "1", "-s", "\(addresses[0])", "--timeout", "120"])
+    #expect(told.exitCode == 0)
+    try await server.close()
+  }
+
   @Test("A rejected twin remembers that, until it is told to join")
   func twin() async throws {
     defer { members.remove() }

@@ -57,7 +57,7 @@ struct IndexGuardTests {
       try machine.apply(put("\(key)", at: time, a: first))
     }
     let (key, json) = (Array("i/renewed".utf8), Array(#"{"a":1,"at":5}"#.utf8))
-    let expiry = KeyExpiry(ttlMillis: 9_000, deadline: .distant, needsRenewal: true)
+    let expiry = KeyExpiry(ttlMillis: 9_000, deadline: nil, needsRenewal: true)
     try machine.apply(.putExpiring(key, value: json, expiry: expiry))
     let since = machine.snapshot.applied
     try machine.apply(.raiseFeatureLevel(to: 9))

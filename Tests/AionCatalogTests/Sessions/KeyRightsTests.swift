@@ -30,7 +30,7 @@ struct KeyRightsTests {
     let all = KeyRights(readable: [], writable: (UInt8.min...UInt8.max).map { [$0] })
     let own: [Command] = [
       .putMetadata([1], value: []), .deleteMetadata([1]), .deleteMetadataPrefix([1]),
-      .check(.metadata([1], hasIndex: 0)),
+      .check(.metadata([1], hasIndex: 0)), .deleteMetadataRange(from: [1], before: [1, 1]),
     ]
     let allowed = (CommandRow.commands + own).filter { allows($0, by: all) }
     #expect(
@@ -128,7 +128,7 @@ struct KeyRightsTests {
   @Test("Of all queries it may ask those on keys, and each part of a transaction is checked")
   func queries() {
     let names = KnownQueries.all.map { $0.name }
-    #expect(names.count == 19, "decide whether the role keys may ask the new query")
+    #expect(names.count == 21, "decide whether the role keys may ask the new query")
     let own = MetadataKey(database: .cluster, bytes: bytes("plans/"))
     let foreign = MetadataKey(database: .cluster, bytes: bytes("p"))
     func rows(under key: MetadataKey) -> IndexRange {

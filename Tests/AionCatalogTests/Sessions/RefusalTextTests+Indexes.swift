@@ -23,6 +23,12 @@ extension RefusalTextTests {
       #"{"a":"\#(String(repeating: "x", count: 1_021))"}"#,
       "its fields and its key take 1025 bytes, and 1024 fit"),
     Sample(
+      name: "notIndexable", sqlState: "ZA148",
+      message: #"metadata "i/2" does not fit the unique index of "i/" by a, because it lacks the "#
+        + "field a; change the value, or drop the index: give dropIndex the declaration with these "
+        + "very fields, or run aionctl metadata index drop i/ --by=a --unique",
+      before: start + [.buildIndex(index), .raiseFeatureLevel(to: 9)], refused: .put("i/2", "{}")),
+    Sample(
       name: "indexNotBuilt", sqlState: "ZA149",
       message: #"the unique index of "i/" by a is not built; call createIndex first, or run "#
         + "aionctl metadata index create", before: start,

@@ -306,6 +306,7 @@ struct RefusalTextTests {
     "AionCatalog/Machine/Backup/DatabaseRestoration.swift",
     "AionCatalog/Machine/Commands/ChangeOrigin.swift",
     "AionCatalog/Keys/Commands/SetMetadataRoom.swift",
+    "AionCatalog/Keys/Indexes/IndexCheck.swift", "AionCatalog/Keys/Indexes/IndexRange.swift",
     "AionCatalog/Machine/Encoding/ClusterError+Decoding.swift",
     "AionCatalog/Databases/Review/Lookalikes.swift", "AionCatalog/Keys/Review/KeyRights.swift",
     "AionModel/Identities/Identities+Codable.swift",

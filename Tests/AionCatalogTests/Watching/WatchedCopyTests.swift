@@ -134,7 +134,16 @@ struct WatchedCopyTests {
       ]
       batches += steps.map { CommandBatch($0) }
     }
-    return runs + [(ClusterSnapshot(), batches)]
+    // Only an index of more than 1 MiB of values is unfinished after a step.
+    let index = IndexDefinition("i/", by: "a")
+    let value = #"{"a":1,"b":"\#(String(repeating: "x", count: 600_000))"}"#
+    let keys = (0...2).map { Command.put("i/\($0)", value) }
+    var large = Machine()
+    try large.apply(CommandBatch([.raiseFeatureLevel(to: .newest)]))
+    try large.apply(CommandBatch(keys + [.buildIndex(index)]))
+    return runs + [
+      (ClusterSnapshot(), batches), (large.snapshot, [CommandBatch(.dropUnfinishedIndex(index))]),
+    ]
   }
 
   @Test("For random commands of every kind, with pauses, reconnects and changes of member")

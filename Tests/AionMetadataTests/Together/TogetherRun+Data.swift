@@ -263,8 +263,7 @@ extension TogetherRun {
     let file = try ExportFile(at: await export())
     try await reopen { store.moveToEmptyDisk() }
     try await KeyImport(file, into: .cluster, on: plane).write(to: plane)
-    try require(store.state.indexRecords.count, equals: 0, "the indexes of an export")
-    try await createIndexes()
+    try require(store.state.indexRecords.count, equals: 2, "the indexes of an export")
     model.shop = nil
     model.forgetChanges()
   }

@@ -75,6 +75,11 @@ extension TogetherRun {
     try require(await plane.dropIndex(Self.byParity), equals: true, "whether the index existed")
     try await putJob()
     try await createIndexes()
+    // As a rival would, whose own build has failed meanwhile.
+    let index = try IndexDefinition(prefix: Array("job/".utf8), by: "rank", isUnique: true)
+    let drop = try await plane.propose(.dropUnfinishedIndex(index))
+    commands.insert("dropUnfinishedIndex")
+    try require(drop.hasChanges, equals: false, "whether a finished index was dropped")
   }
 }
 

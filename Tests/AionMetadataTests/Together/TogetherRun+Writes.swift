@@ -191,8 +191,9 @@ extension TogetherRun {
     switch (model.isShopDropped, below(8)) {
     case (true, 0..<3): command = .purge(.database(shopID))
     case (true, _): command = .undrop(.database(shopID))
-    case (false, 0): command = below(2) == 0 ? .dropDatabase(shopID) : .dropIdleDatabase(shopID)
-    case (false, 1..<4): command = .dropKeeping(.database(shopID))
+    case (false, 0): command = .dropDatabase(shopID)
+    case (false, 1): command = .dropIdleDatabase(shopID)
+    case (false, 2..<5): command = .dropKeeping(.database(shopID))
     case (false, _):
       let (key, ttl) = (someNumber(), someTTL())
       try await plane.put(1, at: key, in: Keyspace<Int>("", in: shopID), ttl: ttl)

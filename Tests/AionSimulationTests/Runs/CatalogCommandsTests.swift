@@ -17,6 +17,17 @@ struct CatalogCommandsTests {
     var succeeded: Set<String> = []
     var effective: Set<String> = []
 
+    /// The workload has too few keys for a build of more than one step.
+    private static func beginBuild(in state: inout ClusterState) {
+      let index = IndexDefinition(prefix: [4, 4], fields: [.init(name: [0x62], isOptional: true)])
+      let count = state.snapshot.metadata([4, 4, 9] + "0".utf8) == nil ? 2_001 : 0
+      let keys = (0..<count).map {
+        Command.putMetadata([4, 4, 9] + "\($0)".utf8, value: Array(#"{"a":"\#($0)"}"#.utf8))
+      }
+      let batch = CommandBatch([.dropIndex(index)] + keys + [.buildIndex(index)])
+      _ = state.apply(batch, at: state.snapshot.applied.next)
+    }
+
     mutating func run(seed: UInt64) {
       var commands = CatalogCommands(seed: seed)
       var generator = SplitMix64(seed: seed)
@@ -27,6 +38,9 @@ struct CatalogCommandsTests {
       ]
       for step in 0..<1_000 {
         if step.isMultiple(of: 5) { commands.saw(state.snapshot) }
+        if step > 200, step.isMultiple(of: 20), !effective.contains("dropUnfinishedIndex") {
+          Self.beginBuild(in: &state)
+        }
         let batch = fixed[step].map { CommandBatch($0) } ?? commands.batch(at: .epoch, &generator)
         let kinds = batch.commands.map(\.kind)
         proposed.formUnion(kinds)

@@ -1,4 +1,4 @@
-package import AionFiles
+import AionFiles
 import AionText
 
 /// A file in a data directory that says why no member may start there, until an operator has acted.
@@ -6,9 +6,11 @@ import AionText
 package struct StopNote: Sendable {
   static let fileName = "stopped"
 
-  package let path: String
+  private let directory: String
 
-  package init(in directory: String) { path = "\(directory)/\(Self.fileName)" }
+  package init(in directory: String) { self.directory = directory }
+
+  package var path: String { "\(directory)/\(Self.fileName)" }
 
   /// Nil if there is no note.
   package var reason: String? {
@@ -17,7 +19,8 @@ package struct StopNote: Sendable {
     }
   }
 
-  package func write(_ reason: String) throws(SystemError) {
+  package func write(_ reason: String) throws {
+    _ = try PosixLogDirectory(path: directory, creating: true)
     try AtomicFile(path, mode: 0o600, durability: .ifPossible, temporary: path + ".tmp")
       .replace(by: Array("\(reason)\n".utf8))
   }

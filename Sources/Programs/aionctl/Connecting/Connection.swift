@@ -247,10 +247,11 @@ extension ExitCode {
 }
 
 extension ClusterError {
-  /// Its description, in which the advice for a full room names a command and no Swift function.
+  /// Its description, in which the advice names a command and no Swift function.
   var forOperator: String {
-    guard isOfFullRoom else { return description }
+    guard isOfFullRoom || isOfTooManyRows else { return description }
     return withAdvice.description.replacing("setMetadataRoom", with: "aionctl metadata room")
+      .replacing("deleteAll with inSteps", with: "aionctl metadata delete --in-steps")
   }
 
   /// Whether the error is about the connection, or leaves the outcome open: it is no answer.

@@ -135,7 +135,7 @@ public enum HelloRefusal: Error, Hashable, Sendable, CustomStringConvertible {
     case .unauthenticated(let reason): "it does not know the caller: \(reason)"
     case .tooManyConnections(let limit):
       "it has \(limit) connections already; close some, or raise its limit"
-    case .shuttingDown: "it is shutting down; ask another server"
+    case .shuttingDown: "it is starting or shutting down; ask another server"
     }
   }
 }

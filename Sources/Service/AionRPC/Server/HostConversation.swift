@@ -74,7 +74,11 @@ final class HostConversation: Conversation {
 
   private func answer(_ hello: Hello, from end: OtherEnd, on connection: Connection) {
     if let call = call(in: hello, from: end, on: connection) { host.called(call) }
-    guard host.answersCallers else { return connection.close(because: .closed) }
+    guard host.answersCallers else {
+      // Clients try again after this refusal, but not after several hang-ups.
+      _ = connection.outbox.send(Frame(.refusal, payload: HelloRefusal.shuttingDown.encoded()))
+      return connection.close(because: .closed)
+    }
     do throws(HelloRefusal) {
       let admitted = try admit(hello, from: end, on: connection)
       connections.setReview(of: connection.channel, admitted.review)

@@ -10,7 +10,7 @@ package struct MemberCall: Hashable, Sendable {
 }
 
 extension ReservedAddress {
-  /// Listens for a while, and answers nobody. The address stays reserved.
+  /// Listens for a while, and admits nobody. The address stays reserved.
   ///
   /// - Returns: One call of each member that has called.
   package func callsOfMembers(

@@ -95,7 +95,7 @@ extension ClusterError {
     let advice =
       isOfFullRoom
       ? "; delete keys, or raise that limit with setMetadataRoom"
-      : "; to delete many keys, use deleteAll with inSteps, or aionctl metadata delete --in-steps"
+      : "; to delete many keys, use deleteAll with inSteps"
     guard !message.hasSuffix(advice) else { return self }
     return .other(sqlState: sqlState, message: message + advice)
   }

@@ -97,7 +97,7 @@ extension ClusterState {
       refuse(
         isGuarded
           ? definition.refusal(of: key, for: error)
-          : Refusals.notIndexable((key.words, definition.words, error.words)))
+          : Refusals.notIndexable((key.words, definition.words, error.words, "")))
       return nil
     }
   }
@@ -189,9 +189,9 @@ extension Refusals {
 
   /// A value under an indexed prefix is no JSON object, or has no usable value in a field.
   public static let notIndexable = NamedRefusal("ZA148") {
-    (value: (key: String, index: String, reason: String)) in
+    (value: (key: String, index: String, reason: String, advice: String)) in
     "\(value.key) does not fit the \(value.index), because \(value.reason); change the value, or "
-      + "drop the index"
+      + "drop the index\(value.advice)"
   }
 
   /// The deletion of a range would have to find too many index entries one by one.
@@ -204,11 +204,10 @@ extension Refusals {
 extension IndexDefinition {
   /// A session stores it from feature level 9 on, so the text never changes.
   func refusal(of key: MetadataKey, for flaw: Flaw) -> ClusterError {
-    let plain = Refusals.notIndexable((key.words, words, flaw.details))
-    return .other(
-      sqlState: plain.sqlState,
-      message: plain.message + ": give dropIndex the declaration with these very fields, or run "
-        + "aionctl metadata index drop \(arguments)")
+    let advice =
+      ": give dropIndex the declaration with these very fields, or run aionctl metadata index "
+      + "drop \(arguments)"
+    return Refusals.notIndexable((key.words, words, flaw.details, advice))
   }
 }
 

@@ -1,4 +1,4 @@
-package import AionModel
+import AionModel
 import AionText
 import AionWire
 
@@ -93,20 +93,5 @@ extension CreateDatabaseRequest {
   /// not exist here, the new database begins empty.
   package var standardTemplate: String? {
     template.flatMap { ["template0", "template1"].contains($0.asciiLowercased) ? $0 : nil }
-  }
-}
-
-extension ClusterSnapshot {
-  /// The command copies nothing from its template. An engine that calls it does that itself, but a
-  /// person expects a copy.
-  package func objection(toTemplate name: String) -> ClusterError? {
-    guard let id = database(named: name)?.id else { return nil }
-    guard lengthOfKeys(in: id) > .zero || !tables(in: id).isEmpty || !shards(in: id).isEmpty else {
-      return nil
-    }
-    return .other(
-      sqlState: "0A000",  // feature_not_supported
-      message: "template \(name.quoted) has keys or tables, which would not be copied; to copy a "
-        + "database, save a backup and run aionctl databases restore --as")
   }
 }
