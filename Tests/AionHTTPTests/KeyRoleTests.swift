@@ -244,6 +244,8 @@ struct KeyRoleTests {
         return try await Program.run(
           "aionctl", ["-s", "\(servers[0].address)"] + access + words, input: input.utf8)
       }
+      let outside = try await aionctl("metadata", "put", "foreign/a", "1")
+      #expect(outside.errors.contains("may not write"), "\(outside)")
       let lines = ["a/", "größe 1%/"].flatMap { prefix in
         (100..<200).map { #"{"key":"\#(prefix)\#($0)","text":"1"}"# + "\n" }
       }

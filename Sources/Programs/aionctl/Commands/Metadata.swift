@@ -131,7 +131,7 @@ struct Metadata: AsyncParsableCommand {
           key, value: read ?? Array((value ?? "").utf8), in: database,
           expecting: expect.map { LogIndex($0) }, ttl.map(KeyExpiry.after))
         try MetadataKey(database: database, bytes: key).check(as: "key")
-        if ttl == nil, try await plane.metadata(key, in: database)?.expiry?.needsRenewal == true {
+        if ttl == nil, try await isRenewed(key, in: database, on: plane) {
           throw ClusterError.other(
             sqlState: "55000",
             message:
@@ -141,6 +141,17 @@ struct Metadata: AsyncParsableCommand {
         return try await plane.propose(conditions.batch(of: put, in: database)).index
       }
       store.printing.print(Sheet(columns: ["index"], rows: [[.number(index.rawValue)]]))
+    }
+
+    private func isRenewed(
+      _ key: [UInt8], in database: DatabaseID, on plane: any Plane
+    ) async throws(ClusterError) -> Bool {
+      do { return try await plane.metadata(key, in: database)?.expiry?.needsRenewal == true } catch
+      {
+        // Whoever may not read a key may not write it either, and the put then says that.
+        guard error.isForbidden else { throw error }
+        return false
+      }
     }
   }
 }
