@@ -26,6 +26,9 @@ struct SecondClusterTests {
     for (name, address) in zip(members.names, addresses).dropFirst() {
       others.append(try await members.join(name, at: address, [first]))
     }
+    for other in others {
+      #expect(try await first.client.status(at: other.address).accessWarnings == [])
+    }
     let warnings = try await first.client.status(at: addresses[0]).accessWarnings
     #expect(warnings.contains { $0.contains("name no other member") })
     await first.close()

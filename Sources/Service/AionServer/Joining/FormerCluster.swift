@@ -40,7 +40,11 @@ final class FormerCluster: Sendable {
       let (now, cluster) = (ContinuousClock.now, switchboard.cluster)
       let mayStop = isOnProbation && now < end
       checked = checked.filter { now - $0.value < (mayStop ? .milliseconds(200) : .seconds(10)) }
-      guard call.cluster != cluster || !switchboard.membership.contains(call.caller.replica),
+      // A member that joins knows nobody, until it has the entry that admits it.
+      let members = switchboard.membership
+      let isStranger =
+        members.contains(switchboard.identity.replica) && !members.contains(call.caller.replica)
+      guard call.cluster != cluster || isStranger,
         checked.updateValue(checked[call.caller.address] ?? now, forKey: call.caller.address)
           == nil,
         let marks = switchboard.foundingMarks,
