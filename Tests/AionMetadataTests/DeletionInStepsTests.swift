@@ -25,7 +25,7 @@ struct DeletionInStepsTests {
     let refusal = await #expect(throws: ClusterError.self) {
       try await plane.deleteAll(from: events, before: 10_001)
     }
-    #expect(refusal?.message.hasSuffix("aionctl metadata delete --in-steps") == true)
+    #expect(refusal?.message.hasSuffix("use deleteAll with inSteps") == true)
     #expect(try await plane.count(events) == 10_003)
     #expect(try await plane.deleteAll(from: events, after: 0, before: 10_002, inSteps: true))
     #expect(try await plane.keys(events) == [0, 10_002])

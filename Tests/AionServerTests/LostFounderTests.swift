@@ -202,7 +202,7 @@ final class LostFounderTests {
     await members.close(servers)
   }
 
-  @Test("A twin of a running member fails, and changes nothing")
+  @Test("A twin of a running member fails, and leaves only a note of that")
   func twin() async throws {
     let servers = try await found { $0.electionTicks = 50 }
     _ = try await servers.leader()
@@ -215,7 +215,8 @@ final class LostFounderTests {
       }
     }
     #expect(fault?.description.contains("still answers") == true)
-    #expect(!FileManager.default.fileExists(atPath: directory(2) + "-twin"))
+    let files = try FileManager.default.contentsOfDirectory(atPath: directory(2) + "-twin")
+    #expect(files == ["stopped"])
     #expect(servers[0].member.status().membership.voters == [1, 2, 3])
     await members.close(servers)
   }
