@@ -63,7 +63,7 @@ extension [ShardPlacement] {
 typealias Plane = CommandProposer & ControlPlane & ClusterCatalog
 
 extension CommandProposer where Self: ControlPlane & ClusterCatalog {
-  /// An id need not be that of a database. It counts as used while it has shards.
+  /// An id is returned even if no database has it. It counts as used while it has shards.
   ///
   /// - Throws: `unknownDatabase`, and as `DatabaseArgument.choose`.
   func id(of argument: DatabaseArgument) async throws(ClusterError) -> DatabaseID {

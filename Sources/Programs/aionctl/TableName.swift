@@ -20,7 +20,8 @@ struct TableName: ExpressibleByArgument {
     if let slash = argument.lastIndex(of: "/"), slash > argument.startIndex,
       let id = UInt64(argument[argument.index(after: slash)...])
     {
-      (database, relation) = (DatabaseArgument(argument[..<slash]), .id(RelationID(id)))
+      database = DatabaseArgument(argument[..<slash])
+      relation = .id(RelationID(id))
       return
     }
     guard let parts = Self.parts(of: argument), 2...3 ~= parts.count, let name = parts.last else {

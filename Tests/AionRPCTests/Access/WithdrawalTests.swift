@@ -131,7 +131,8 @@ struct WithdrawalTests {
   func repeatedToken() {
     var policy = strict
     policy.tokens = [AccessToken("one", role: .admin), AccessToken("two", role: .admin)]
-    #expect(policy.warningOfRepeatedToken == nil && policy.adminTokens == ["one", "two"])
+    #expect(policy.warningOfRepeatedToken == nil)
+    #expect(policy.adminTokens == ["one", "two"])
     policy.tokens.append(AccessToken("one", role: .reader))
     #expect(policy.warningOfRepeatedToken?.hasPrefix("lines 1 and 3 ") == true)
     #expect(policy.adminTokens == ["two"])

@@ -46,7 +46,7 @@ package struct UndoPlan: Sendable {
   package var unchanged: Int { keys.count - writes.count - skips.count }
   /// The transactions of which only some writes would be taken back, in ascending order.
   package private(set) var partial: [LogIndex] = []
-  /// Those of `partial` that have also changed the catalog, each with its first such command.
+  /// The partial transactions that have also changed the catalog, with the first such command.
   package private(set) var catalogChanges: [(entry: LogIndex, command: Command)] = []
   package let doubtfulUndo: SelectedChanges.DoubtfulUndo?
 

@@ -12,15 +12,18 @@ package struct DatabaseArgument: Hashable, Sendable {
 
   package init(_ text: some StringProtocol) {
     if text.hasPrefix("id:"), let number = UInt32(text.dropFirst("id:".count)) {
-      (id, name) = (DatabaseID(number), nil)
+      id = DatabaseID(number)
+      name = nil
     } else if text.hasPrefix("name:") {
-      (id, name) = (nil, String(text.dropFirst("name:".count)))
+      id = nil
+      name = String(text.dropFirst("name:".count))
     } else {
-      (id, name) = (UInt32(text).map { DatabaseID($0) }, String(text))
+      id = UInt32(text).map { DatabaseID($0) }
+      name = String(text)
     }
   }
 
-  /// The databases that are meant, in order. An id need not be that of a database.
+  /// The databases that are meant, in order. An id is returned even if no database has it.
   ///
   /// - Parameters:
   ///   - named: The databases that have the name.
